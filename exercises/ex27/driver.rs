@@ -1,163 +1,127 @@
 //! Executes protocol steps on the API of the exercise.
 
 mod cluster;
+mod convert;
+mod messages;
 mod node;
 
+use std::collections::HashSet;
+
 use cluster::Cluster;
-use ex27::{
-    AppendEntries, ConfigChange, LogEntry, MembershipManager, RaftElection, RaftLog, RaftState, RequestVote,
-    RequestVoteResponse, Snapshot, SnapshotManager,
-};
+use convert::{end_of, summarize, to_append_entries, to_entry, to_role, to_snapshot};
+use ex27::{ConfigChange, MembershipManager, RaftElection, RaftLog, RequestVote, RequestVoteResponse, SnapshotManager};
 use ex27_protocol::{
-    AppendRequest, AppendResponse, Change, Components, Entry, History, NodeIndex, NodeSet, NodeStates, Role, Slot,
-    TERMS, VoteRequest, VoteResponse,
+    AppendRequest, AppendResponse, Change, Components, Entry, History, NodeIndex, NodeSet, NodeStates, OWN_TERM, Part,
+    Position, Role, Slot, TERMS, VoteRequest, VoteResponse,
 };
 use runner::collections::VecMap;
 use runner::sorting::sort;
-use std::collections::HashSet;
+
+/// The ID of the node that owns the single election.
+const NODE_ID: u64 = 1;
+/// The most nodes in a simulated cluster.
+const MAX_CLUSTER_SIZE: u8 = 5;
+/// The state in the snapshots of the step `compact`.
+const STATE: [u8; 1] = [7];
 
 /// The components that a script has created.
 #[derive(Default)]
 pub struct Driver {
-    elections: VecMap<Slot, RaftElection>,
+    election: Option<RaftElection>,
     logs: VecMap<Slot, RaftLog>,
     /// The terms of the nodes that own the logs.
     terms: VecMap<Slot, u64>,
-    snapshots: VecMap<Slot, SnapshotManager>,
+    managers: VecMap<Slot, SnapshotManager>,
     members: Option<MembershipManager>,
     cluster: Option<Cluster>,
 }
 
-fn role(state: RaftState) -> Role {
-    match state {
-        RaftState::Follower => Role::Follower,
-        RaftState::Candidate => Role::Candidate,
-        RaftState::Leader => Role::Leader,
-    }
+/// Returns the log in `slot`, which is created on first use.
+#[expect(clippy::unwrap_or_default, reason = "the API does not require `Default`")]
+fn log_in(logs: &mut VecMap<Slot, RaftLog>, slot: Slot) -> &mut RaftLog {
+    logs.entry(slot).or_insert_with(RaftLog::new)
 }
 
-fn summarize(index: u64, term: u64, bytes: &[u8]) -> Entry {
-    let repeated = bytes.first().filter(|_| bytes[1..] == bytes[..bytes.len() - 1]);
-    Entry {
-        index,
-        term,
-        value: repeated.copied().unwrap_or(0),
-        len: bytes.len() as u32,
-    }
-}
-
-fn entry(entry: &LogEntry) -> Entry {
-    summarize(entry.index, entry.term, &entry.command)
-}
-
-fn to_log_entry(entry: &Entry) -> LogEntry {
-    LogEntry {
-        term: entry.term,
-        index: entry.index,
-        command: vec![entry.value; entry.len as usize],
-    }
-}
-
-/// Returns the empty request with which a leader commits its own log up to an entry.
-fn confirmation(term: u64, (prev_log_index, prev_log_term): (u64, u64)) -> AppendEntries {
-    AppendEntries {
-        term,
-        leader_id: 1,
-        prev_log_index,
-        prev_log_term,
-        entries: Vec::new(),
-        leader_commit: prev_log_index,
-    }
-}
-
-/// A snapshot whose state does not matter.
-fn snapshot((last_included_index, last_included_term): (u64, u64)) -> Snapshot {
-    Snapshot {
-        last_included_index,
-        last_included_term,
-        data: vec![7],
-    }
-}
-
-fn to_snapshot(last: Entry) -> Snapshot {
-    Snapshot {
-        last_included_index: last.index,
-        last_included_term: last.term,
-        data: vec![last.value; last.len as usize],
-    }
+/// Returns the snapshot manager in `slot`, which is created on first use with a threshold of 1.
+fn manager_in(managers: &mut VecMap<Slot, SnapshotManager>, slot: Slot) -> &mut SnapshotManager {
+    managers.entry(slot).or_insert_with(|| SnapshotManager::new(1))
 }
 
 impl Driver {
-    /// Runs `step` on the election in slot `n`, if there is one.
-    fn on_election<T: Default>(&mut self, n: Slot, step: impl FnOnce(&mut RaftElection) -> T) -> T {
-        self.elections.get_mut(&n).map(step).unwrap_or_default()
+    /// Runs `step` on the election. Returns a default value if no election has been created.
+    fn on_election<T: Default>(&mut self, step: impl FnOnce(&mut RaftElection) -> T) -> T {
+        self.election.as_mut().map(step).unwrap_or_default()
     }
 
-    #[expect(clippy::unwrap_or_default, reason = "the API does not require `Default`")]
-    fn log(&mut self, n: Slot) -> &mut RaftLog {
-        self.logs.entry(n).or_insert_with(RaftLog::new)
+    /// Runs `step` on the membership manager. Returns a default value if there is no manager.
+    fn on_members<T: Default>(&mut self, step: impl FnOnce(&mut MembershipManager) -> T) -> T {
+        self.members.as_mut().map(step).unwrap_or_default()
     }
 
-    /// Delivers a request. `current_term` is the highest term of the earlier requests.
-    fn receive(&mut self, n: Slot, part: AppendRequest) -> AppendResponse {
-        let seen = self.terms.entry(n).or_default();
-        let current = *seen;
-        *seen = current.max(part.term);
-        let request = AppendEntries {
-            term: part.term,
-            leader_id: 2,
-            prev_log_index: part.prev.0,
-            prev_log_term: part.prev.1,
-            entries: part.entries.iter().map(to_log_entry).collect(),
-            leader_commit: part.commit,
+    /// Runs `step` on the cluster, and returns the states of the nodes that took part.
+    fn on_cluster(&mut self, step: impl FnOnce(&mut Cluster)) -> NodeStates {
+        let Some(cluster) = &mut self.cluster else {
+            return NodeStates::default();
         };
-        let response = self.log(n).handle_append_entries(&request, current);
+        step(cluster);
+        cluster.take_involved_states()
+    }
+
+    fn log(&mut self, slot: Slot) -> &mut RaftLog {
+        log_in(&mut self.logs, slot)
+    }
+
+    /// Raises the term of the log's owner to at least `term`. Returns the owner's previous term.
+    fn raise_term(&mut self, slot: Slot, term: u64) -> u64 {
+        let own_term = self.terms.entry(slot).or_default();
+        let previous_term = *own_term;
+        *own_term = previous_term.max(term);
+        previous_term
+    }
+
+    /// Delivers a request to a log, with the highest earlier term as `current_term`.
+    fn receive(&mut self, slot: Slot, request: &AppendRequest) -> AppendResponse {
+        let current_term = self.raise_term(slot, request.term);
+        let request = to_append_entries(request);
+
+        let response = self.log(slot).handle_append_entries(&request, current_term);
         AppendResponse {
             term: response.term,
             success: response.success,
             match_index: response.match_index,
         }
     }
-
-    /// Runs `step` on the membership manager, if there is one.
-    fn on_members<T: Default>(&mut self, step: impl FnOnce(&mut MembershipManager) -> T) -> T {
-        self.members.as_mut().map(step).unwrap_or_default()
-    }
-
-    /// Runs `step` on the cluster, if there is one.
-    fn on_cluster(&mut self, step: impl FnOnce(&mut Cluster) -> NodeStates) -> NodeStates {
-        self.cluster.as_mut().map(step).unwrap_or_default()
-    }
 }
 
 impl Components for Driver {
-    fn node(&mut self, n: Slot, size: u16) {
-        self.elections.insert(n, RaftElection::new(1, usize::from(size.max(1))));
+    fn new_node(&mut self, size: u16) {
+        self.election = Some(RaftElection::new(NODE_ID, usize::from(size.max(1))));
     }
 
-    fn update_log(&mut self, n: Slot, index: u64, term: u64) {
-        self.on_election(n, |node| node.update_log(index, term));
+    fn update_log(&mut self, last: Position) {
+        self.on_election(|node| node.update_log(last.index, last.term));
     }
 
-    fn start_election(&mut self, n: Slot) -> VoteRequest {
-        self.on_election(n, |node| {
+    fn start_election(&mut self) -> VoteRequest {
+        self.on_election(|node| {
             let request = node.start_election();
             VoteRequest {
                 term: request.term,
                 candidate: request.candidate_id,
-                last: (request.last_log_index, request.last_log_term),
+                last: Position::new(request.last_log_index, request.last_log_term),
             }
         })
     }
 
-    fn request_vote(&mut self, n: Slot, from: u64, term: u64, last_index: u64, last_term: u64) -> VoteResponse {
-        self.on_election(n, |node| {
-            let response = node.handle_request_vote(&RequestVote {
-                term,
-                candidate_id: from,
-                last_log_index: last_index,
-                last_log_term: last_term,
-            });
+    fn request_vote(&mut self, from: u64, term: u64, last: Position) -> VoteResponse {
+        let request = RequestVote {
+            term,
+            candidate_id: from,
+            last_log_index: last.index,
+            last_log_term: last.term,
+        };
+        self.on_election(|node| {
+            let response = node.handle_request_vote(&request);
             VoteResponse {
                 term: response.term,
                 granted: response.vote_granted,
@@ -165,153 +129,116 @@ impl Components for Driver {
         })
     }
 
-    fn vote_response(&mut self, n: Slot, from: u64, term: u64, granted: bool) -> bool {
+    fn vote_response(&mut self, from: u64, term: u64, granted: bool) -> bool {
         let response = RequestVoteResponse {
             term,
             vote_granted: granted,
         };
-        self.on_election(n, |node| node.handle_vote_response(from, &response))
+        self.on_election(|node| node.handle_vote_response(from, &response))
     }
 
-    fn observe_term(&mut self, n: Slot, term: u64) {
-        self.on_election(n, |node| node.observe_term(term));
+    fn observe_term(&mut self, term: u64) {
+        self.on_election(|node| node.observe_term(term));
     }
 
-    fn observe_leader(&mut self, n: Slot, term: u64) -> bool {
-        self.on_election(n, |node| node.observe_leader(term))
+    fn observe_leader(&mut self, term: u64) -> bool {
+        self.on_election(|node| node.observe_leader(term))
     }
 
-    fn state(&mut self, n: Slot) -> Role {
-        self.on_election(n, |node| role(node.state()))
+    fn role(&mut self) -> Role {
+        self.on_election(|node| to_role(node.state()))
     }
 
-    fn term(&mut self, n: Slot) -> u64 {
-        self.on_election(n, |node| node.current_term())
+    fn current_term(&mut self) -> u64 {
+        self.on_election(|node| node.current_term())
     }
 
-    fn timeout(&mut self, n: Slot) -> u64 {
-        self.on_election(n, |node| {
-            u64::try_from(node.election_timeout().as_micros()).unwrap_or(u64::MAX)
-        })
+    fn timeout(&mut self) -> u64 {
+        let timeout = self.on_election(|node| node.election_timeout());
+        u64::try_from(timeout.as_micros()).unwrap_or(u64::MAX)
     }
 
-    fn replicate(&mut self, n: Slot, term: u64, prev: u64, count: u64, commit: u64) -> AppendResponse {
-        self.receive(n, History::of(n).part(term, prev, count, commit))
+    fn replicate(&mut self, slot: Slot, part: Part) -> AppendResponse {
+        self.receive(slot, &History::of(slot).request(part))
     }
 
-    fn forge(&mut self, n: Slot, prev: (u64, u64), indices: Vec<u64>) -> AppendResponse {
-        self.receive(n, AppendRequest::forged(prev, &indices))
+    fn forge(&mut self, slot: Slot, prev: Position, indices: Vec<u64>) -> AppendResponse {
+        self.receive(slot, &AppendRequest::forged(prev, &indices))
     }
 
-    fn write(&mut self, n: Slot, value: u8) -> u64 {
-        let term = self.terms.entry(n).or_default();
-        *term = (*term).max(TERMS + 1);
-        let term = *term;
-        self.log(n).append(term, vec![value])
+    fn write(&mut self, slot: Slot, value: u8) -> u64 {
+        let previous_term = self.raise_term(slot, OWN_TERM);
+        self.log(slot).append(previous_term.max(OWN_TERM), vec![value])
     }
 
-    fn entries(&mut self, n: Slot) -> Vec<Entry> {
-        self.log(n).entries().iter().map(entry).collect()
+    fn entries(&mut self, slot: Slot) -> Vec<Entry> {
+        self.log(slot).entries().iter().map(to_entry).collect()
     }
 
-    fn commit(&mut self, n: Slot) -> u64 {
-        self.log(n).commit_index()
+    fn commit_index(&mut self, slot: Slot) -> u64 {
+        self.log(slot).commit_index()
     }
 
-    fn apply(&mut self, n: Slot) -> Vec<Entry> {
-        self.log(n).apply_committed().iter().map(entry).collect()
+    fn apply(&mut self, slot: Slot) -> Vec<Entry> {
+        self.log(slot).apply_committed().iter().map(to_entry).collect()
     }
 
-    #[expect(clippy::unwrap_or_default, reason = "the API does not require `Default`")]
-    fn compact(&mut self, n: Slot) -> Option<(u64, u64)> {
-        let log = self.logs.entry(n).or_insert_with(RaftLog::new);
-        let snapshots = self.snapshots.entry(n).or_insert_with(|| SnapshotManager::new(1));
+    fn compact(&mut self, slot: Slot) -> Option<Position> {
+        let log = log_in(&mut self.logs, slot);
+        let manager = manager_in(&mut self.managers, slot);
+
         let commit = log.commit_index();
-        if log.entries().last().is_some_and(|last| last.index <= commit) {
-            snapshots.create_snapshot(log, vec![7]);
+        let is_all_committed = log.entries().last().is_some_and(|last| last.index <= commit);
+        if is_all_committed {
+            manager.create_snapshot(log, STATE.to_vec());
         }
-        let newest = snapshots.snapshot()?;
-        Some((newest.last_included_index, newest.last_included_term))
+        manager.snapshot().map(end_of)
     }
 
-    fn restore(&mut self, n: Slot, term: u64, index: u64) {
-        if let Some(last) = History::of(n).snapshot(term, index) {
-            let seen = self.terms.entry(n).or_default();
-            *seen = (*seen).max(term.clamp(1, TERMS));
-            self.log(n).restore(&snapshot(last));
+    fn restore(&mut self, slot: Slot, term: u64, index: u64) {
+        if let Some(snapshot) = History::of(slot).snapshot(term, index) {
+            self.raise_term(slot, term.clamp(1, TERMS));
+            self.log(slot).restore(&to_snapshot(snapshot));
         }
     }
 
-    fn deliver(&mut self, n: Slot, request: AppendRequest) -> AppendResponse {
-        self.receive(n, request)
+    fn deliver(&mut self, slot: Slot, request: AppendRequest) -> AppendResponse {
+        self.receive(slot, &request)
     }
 
-    fn append(&mut self, n: Slot, term: u64, value: u8, len: u32) -> u64 {
-        self.terms.insert(n, term);
-        self.log(n).append(term, vec![value; len as usize])
+    fn append(&mut self, slot: Slot, term: u64, value: u8, len: u32) -> u64 {
+        self.raise_term(slot, term);
+        self.log(slot).append(term, vec![value; len as usize])
     }
 
-    fn new_manager(&mut self, n: Slot, threshold: u16) {
-        self.snapshots.insert(n, SnapshotManager::new(usize::from(threshold)));
+    fn new_manager(&mut self, slot: Slot, threshold: u16) {
+        self.managers.insert(slot, SnapshotManager::new(usize::from(threshold)));
     }
 
-    #[expect(clippy::unwrap_or_default, reason = "the API does not require `Default`")]
-    fn create_snapshot(&mut self, n: Slot, value: u8, len: u32) {
-        let log = self.logs.entry(n).or_insert_with(RaftLog::new);
-        let snapshots = self.snapshots.entry(n).or_insert_with(|| SnapshotManager::new(1));
-        snapshots.create_snapshot(log, vec![value; len as usize]);
+    fn create_snapshot(&mut self, slot: Slot, value: u8, len: u32) {
+        let log = log_in(&mut self.logs, slot);
+        let manager = manager_in(&mut self.managers, slot);
+        manager.create_snapshot(log, vec![value; len as usize]);
     }
 
-    fn install_snapshot(&mut self, n: Slot, last: Entry) {
-        let snapshots = self.snapshots.entry(n).or_insert_with(|| SnapshotManager::new(1));
-        snapshots.install_snapshot(to_snapshot(last));
+    fn install_snapshot(&mut self, slot: Slot, snapshot: Entry) {
+        manager_in(&mut self.managers, slot).install_snapshot(to_snapshot(snapshot));
     }
 
-    fn restore_snapshot(&mut self, n: Slot, last: Entry) {
-        self.log(n).restore(&to_snapshot(last));
+    fn restore_snapshot(&mut self, slot: Slot, snapshot: Entry) {
+        self.log(slot).restore(&to_snapshot(snapshot));
     }
 
-    fn kept_snapshot(&mut self, n: Slot) -> Option<Entry> {
-        let kept = self.snapshots.get(&n)?.snapshot()?;
-        Some(summarize(kept.last_included_index, kept.last_included_term, &kept.data))
-    }
-
-    fn threshold(&mut self, threshold: u16, entries: u16) -> (Option<(u64, u64)>, u64) {
-        let mut log = RaftLog::new();
-        for value in 0..entries {
-            log.append(1, vec![value as u8]);
-        }
-        if entries > 0 {
-            log.handle_append_entries(&confirmation(1, (u64::from(entries), 1)), 1);
-        }
-        let mut snapshots = SnapshotManager::new(usize::from(threshold));
-        snapshots.create_snapshot(&mut log, vec![7]);
-        let newest = snapshots.snapshot();
-        let last = newest.map(|newest| (newest.last_included_index, newest.last_included_term));
-        (last, log.entries().len() as u64)
-    }
-
-    fn install(&mut self, own: u8, received: Vec<u8>) -> Option<u64> {
-        let mut snapshots = SnapshotManager::new(1);
-        if own > 0 {
-            let mut log = RaftLog::new();
-            for value in 0..own {
-                log.append(1, vec![value]);
-            }
-            log.handle_append_entries(&confirmation(1, (u64::from(own), 1)), 1);
-            snapshots.create_snapshot(&mut log, vec![7]);
-        }
-        for index in received {
-            snapshots.install_snapshot(snapshot((u64::from(index), 1)));
-        }
-        snapshots.snapshot().map(|newest| newest.last_included_index)
+    fn kept_snapshot(&mut self, slot: Slot) -> Option<Entry> {
+        let kept = self.managers.get(&slot)?.snapshot()?;
+        Some(summarize(end_of(kept), &kept.data))
     }
 
     fn new_members(&mut self, servers: Vec<u64>) {
         self.members = Some(MembershipManager::new(HashSet::from_iter(servers)));
     }
 
-    fn change(&mut self, change: Change) -> bool {
+    fn start_change(&mut self, change: Change) -> bool {
         let change = match change {
             Change::Add(server) => ConfigChange::AddServer(server),
             Change::Remove(server) => ConfigChange::RemoveServer(server),
@@ -323,42 +250,42 @@ impl Components for Driver {
         self.on_members(|members| members.commit_change());
     }
 
-    fn quorum(&mut self, servers: Vec<u64>) -> bool {
+    fn has_quorum(&mut self, servers: Vec<u64>) -> bool {
         self.on_members(|members| members.has_quorum(&HashSet::from_iter(servers)))
     }
 
-    fn config(&mut self) -> Vec<u64> {
-        let mut all: Vec<u64> = self.on_members(|members| members.current_config().iter().copied().collect());
-        sort(&mut all);
-        all
+    fn current_config(&mut self) -> Vec<u64> {
+        let mut servers: Vec<u64> = self.on_members(|members| members.current_config().iter().copied().collect());
+        sort(&mut servers);
+        servers
     }
 
-    fn joint(&mut self) -> bool {
+    fn joint_consensus(&mut self) -> bool {
         self.on_members(|members| members.joint_consensus())
     }
 
-    fn cluster(&mut self, nodes: u8) {
-        self.cluster = Some(Cluster::new(nodes.clamp(1, 5)));
+    fn new_cluster(&mut self, size: u8) {
+        self.cluster = Some(Cluster::new(size.clamp(1, MAX_CLUSTER_SIZE)));
     }
 
     fn campaign(&mut self, node: NodeIndex, reach: NodeSet) -> NodeStates {
-        self.on_cluster(|cluster| cluster.campaign(node, reach))
+        self.on_cluster(|cluster| cluster.campaign(cluster.index_of(node), reach))
     }
 
     fn propose(&mut self, node: NodeIndex, reach: NodeSet) -> NodeStates {
-        self.on_cluster(|cluster| cluster.propose(node, reach))
+        self.on_cluster(|cluster| cluster.propose(cluster.index_of(node), reach))
     }
 
     fn send_heartbeat(&mut self, node: NodeIndex, reach: NodeSet) -> NodeStates {
-        self.on_cluster(|cluster| cluster.send_heartbeat(node, reach))
+        self.on_cluster(|cluster| cluster.replicate(cluster.index_of(node), reach))
     }
 
     fn take_snapshot(&mut self, node: NodeIndex) -> NodeStates {
-        self.on_cluster(|cluster| cluster.take_snapshot(node))
+        self.on_cluster(|cluster| cluster.take_snapshot(cluster.index_of(node)))
     }
 
-    fn again(&mut self, from: NodeIndex, to: NodeIndex, back: u8) -> NodeStates {
-        self.on_cluster(|cluster| cluster.again(from, to, back))
+    fn redeliver(&mut self, from: NodeIndex, to: NodeIndex, age: u8) -> NodeStates {
+        self.on_cluster(|cluster| cluster.redeliver(cluster.index_of(from), cluster.index_of(to), age))
     }
 
     fn stabilize(&mut self, reach: NodeSet) -> NodeStates {

@@ -4,81 +4,60 @@
 //! their responses. Critical checks reject only the unsafe direction of a rule, or check clusters
 //! against figure 3 of the Raft paper. `notes.md` lists other designs that must pass.
 
+mod candidacy;
 mod cluster;
-mod election;
-mod election_rounds;
+mod cluster_progress;
+mod cluster_safety;
+mod compare;
+mod election_histories;
+mod election_model;
 mod election_safety;
+mod election_scripts;
 mod log;
-mod log_cases;
+mod log_generators;
+mod log_histories;
 mod log_model;
+mod log_observations;
 mod log_safety;
+mod log_scripts;
 mod membership;
 mod membership_safety;
-mod safety;
+mod membership_scripts;
+mod raft_properties;
 mod search;
 mod snapshots;
+mod voting;
 
-use ex27_protocol::{Entry, HISTORIES, Response, Script, Slot, Step, TERMS, steps::*};
-use judge::{Case, Violation};
-use proptest::prelude::*;
-use runner::Protocol;
+use ex27_protocol::Script;
 
 judge::main!(crate::driver::Driver);
 
-/// An ID that a set of 64 bits takes for node 2.
-const TWO_IN_6_BITS: u64 = 66;
+/// The first number that 32 bits cannot hold.
+const PAST_U32: u64 = 1 << 32;
+/// A number that needs more than 32 bits, and is far from the limits of all types.
+const HUGE: u64 = 1 << 40;
+/// The number from which an `f64` can no longer hold every integer.
+const F64_LIMIT: u64 = 1 << 53;
 
-/// An ID that becomes 2 in 8 bits.
-const TWO_IN_8_BITS: u64 = 258;
+/// The input of a property: a script and the submission's responses.
+type Case<'a> = judge::Case<'a, Script>;
 
-/// An ID that becomes 2 in 32 bits.
-const TWO_IN_32_BITS: u64 = (1 << 32) + 2;
-
-/// Generates a slot. Each slot has its own history of leaders and entries.
-fn slot() -> impl Strategy<Value = Slot> {
-    0..HISTORIES
+/// The expected and the actual outcome of a call, as a model describes them.
+struct Mismatch {
+    expected: String,
+    actual: String,
 }
 
-/// Generates a request from the slot's history, with a commit index of at most `commit`.
-fn requests(n: Slot, commit: u64) -> impl Strategy<Value = Step> {
-    let prev = prop_oneof![2 => Just(0), 3 => 0..8_u64];
-    let count = prop_oneof![1 => Just(9), 1 => 0..6_u64];
-    (1..=TERMS, prev, count, 0..=commit)
-        .prop_map(move |(term, prev, count, commit)| replicate(n, term, prev, count, commit))
-}
-
-/// Compares with the reference the part of each response that `pick` selects. A step is skipped
-/// unless `pick` selects something on both sides.
-fn agree<T: PartialEq>(pick: impl Fn(&Response) -> Option<T>) -> impl Fn(&Case<'_, Script>) -> Result<(), Violation> {
-    move |case| {
-        for ((at, _, actual), expected) in case.steps().zip(case.expected()) {
-            if pick(actual)
-                .zip(pick(expected))
-                .is_some_and(|(left, right)| left != right)
-            {
-                return Err(mismatch(at, expected, actual));
-            }
+impl Mismatch {
+    fn new(expected: impl Into<String>, actual: impl Into<String>) -> Self {
+        Self {
+            expected: expected.into(),
+            actual: actual.into(),
         }
-        Ok(())
     }
-}
 
-/// Describes a response that differs from the reference's.
-fn mismatch(at: usize, expected: &Response, actual: &Response) -> Violation {
-    let actual = Script::show(actual);
-    match expected {
-        // The statement does not determine the `match_index` of a rejection.
-        Response::replicate(due) | Response::forge(due) | Response::deliver(due) if !due.success => {
-            Violation::new(at, format!("term: {}, success: false", due.term), actual)
-        }
-        _ => Violation::wrong_value(at, format_args!("{}", Script::show(expected)), format_args!("{actual}")),
-    }
-}
-
-/// Selects the entries of a log.
-fn entries_of(seen: &Response) -> Option<Vec<Entry>> {
-    match seen {
-        Response::entries(entries) => Some(entries.clone()),
-        _ => None,
+    /// Returns the violation of `rule` by the step with the index `at`.
+    fn into_violation(self, at: usize, rule: &str) -> judge::Violation {
+        judge::Violation::new(at, self.expected, self.actual).rule(rule)
     }
 }

@@ -8,7 +8,9 @@ runner::workloads! { replication }
 /// Appends `size` commands and replicates each in its own request. Returns the last matched index.
 fn replication(size: usize) -> Work {
     runner::work(move || {
-        let (mut leader, mut follower) = (RaftLog::new(), RaftLog::new());
+        let mut leader = RaftLog::new();
+        let mut follower = RaftLog::new();
+
         let mut matched = 0;
         for prev in 0..size as u64 {
             let index = leader.append(1, vec![1]);

@@ -3,267 +3,329 @@
 //! The exercise has no component for the leader's side of replication, so this module tracks
 //! followers and decides when to commit.
 
-use super::{confirmation, entry, role};
-use ex27::{
-    AppendEntries, LogEntry, RaftElection, RaftLog, RequestVote, RequestVoteResponse, Snapshot, SnapshotManager,
-};
-use ex27_protocol::{NodeIndex, NodeState, Role};
+use ex27::{AppendEntries, RaftElection, RaftLog, RequestVoteResponse, Snapshot, SnapshotManager};
+use ex27_protocol::{NodeIndex, NodeState, Position, Role};
 use runner::sorting::sort;
+
+use super::convert::{end_of, to_entry, to_role};
+use super::messages::{Outcome, Request, Response};
+
+/// The most calls of `apply_committed` in a row, for a log that hands out its entries in pages.
+const MAX_PAGES: usize = 64;
 
 /// A node of the cluster.
 pub(super) struct Node {
     /// The ID minus one.
-    place: usize,
+    index: usize,
+    cluster_size: usize,
     election: RaftElection,
     log: RaftLog,
     snapshots: SnapshotManager,
-    /// The commands that were applied.
-    state: Vec<u8>,
-    /// The replication progress of each node, while this one leads.
+    /// The state machine: the commands that were applied.
+    applied: Vec<u8>,
+    /// The replication progress of each node, while this node leads.
     progress: Vec<Progress>,
 }
 
 /// A leader's knowledge of a follower's log.
 #[derive(Clone, Copy)]
 struct Progress {
-    /// The next `prev_log_index`.
-    tried: u64,
+    /// The `prev_log_index` of the next request.
+    next_prev: u64,
     /// The last index known to match.
     matched: u64,
-    /// Whether `tried` is known to match. Until then, requests carry no entries.
-    found: bool,
+    /// Whether `next_prev` is not yet known to match. Until then, requests carry no entries.
+    is_probing: bool,
 }
 
-/// A request between nodes.
-#[derive(Clone)]
-pub(super) enum Request {
-    /// `RequestVote`.
-    Vote(RequestVote),
-    /// `AppendEntries`.
-    Append(AppendEntries),
-    /// `InstallSnapshot`, with the leader's term.
-    Install(u64, Snapshot),
-}
-
-/// The response to a [`Request`].
-#[derive(Clone)]
-pub(super) enum Response {
-    /// To a candidate: the voter's term, and whether it grants its vote.
-    Voted(u64, bool),
-    /// The request's term, the responder's term, and the matched index or the index to retry.
-    Stored(u64, u64, Result<u64, u64>),
+impl Progress {
+    /// Records a follower's response. After a rejection, the next request starts at least one entry
+    /// earlier, but never before an index that is known to match.
+    fn record(&mut self, outcome: Outcome) {
+        match outcome {
+            Outcome::Matched(index) => {
+                self.matched = self.matched.max(index);
+                self.next_prev = self.matched;
+                self.is_probing = false;
+            }
+            Outcome::Retry(hint) => {
+                let earlier = hint.min(self.next_prev.saturating_sub(1));
+                self.next_prev = earlier.max(self.matched);
+                self.is_probing = true;
+            }
+        }
+    }
 }
 
 impl Node {
-    /// Creates a node of a cluster of size `nodes`.
-    pub(super) fn new(place: usize, nodes: usize) -> Self {
+    pub(super) fn new(index: usize, cluster_size: usize) -> Self {
         Self {
-            place,
-            election: RaftElection::new(place as u64 + 1, nodes),
+            index,
+            cluster_size,
+            election: RaftElection::new(index as u64 + 1, cluster_size),
             log: RaftLog::new(),
             snapshots: SnapshotManager::new(1),
-            state: Vec::new(),
+            applied: Vec::new(),
             progress: Vec::new(),
         }
     }
 
     pub(super) fn leads(&self) -> bool {
-        role(self.election.state()) == Role::Leader
+        to_role(self.election.state()) == Role::Leader
     }
 
-    pub(super) fn view(&self) -> NodeState {
+    /// Returns the state that the judge observes.
+    pub(super) fn state(&self) -> NodeState {
         NodeState {
-            node: self.place as NodeIndex,
-            role: role(self.election.state()),
+            node: self.index as NodeIndex,
+            role: to_role(self.election.state()),
             term: self.election.current_term(),
             commit: self.log.commit_index(),
-            entries: self.log.entries().iter().map(entry).collect(),
-            state: self.state.clone(),
+            entries: self.log.entries().iter().map(to_entry).collect(),
+            applied: self.applied.clone(),
         }
     }
 
-    /// Starts an election in a cluster of size `nodes`.
-    pub(super) fn start_election(&mut self, nodes: usize) -> Request {
+    /// Starts an election, and returns the request for the other nodes.
+    pub(super) fn start_election(&mut self) -> Request {
         let request = self.election.start_election();
         if self.leads() {
-            self.lead(nodes);
+            self.reset_progress();
         }
         Request::Vote(request)
     }
 
-    /// Resets the progress of each follower to the end of this node's log.
-    fn lead(&mut self, nodes: usize) {
-        let unknown = Progress {
-            tried: self.last().0,
-            matched: 0,
-            found: false,
-        };
-        self.progress = vec![unknown; nodes];
-    }
-
-    /// Takes a command, if it leads.
-    pub(super) fn take(&mut self, command: u8) {
+    /// Appends a command, if this node leads.
+    pub(super) fn take_command(&mut self, command: u8) {
         if self.leads() {
             self.log.append(self.election.current_term(), vec![command]);
-            self.commit();
+            self.commit_what_a_majority_holds();
         }
     }
 
-    /// Makes a snapshot of its state, if its whole log is committed.
+    /// Makes a snapshot of the state machine, if the whole log is committed.
     pub(super) fn take_snapshot(&mut self) {
-        if self.last().0 <= self.log.commit_index() {
-            self.snapshots.create_snapshot(&mut self.log, self.state.clone());
+        if self.last_position().index <= self.log.commit_index() {
+            self.snapshots.create_snapshot(&mut self.log, self.applied.clone());
         }
-        self.catch_up();
+        self.after_log_change();
     }
 
-    /// Index and term of the last entry.
-    pub(super) fn last(&self) -> (u64, u64) {
-        let last = self.log.entries().last().map(|entry| (entry.index, entry.term));
-        last.or_else(|| self.covered()).unwrap_or((0, 0))
-    }
-
-    /// Index and term of the last entry that the snapshot covers.
-    fn covered(&self) -> Option<(u64, u64)> {
-        let snapshot = self.snapshots.snapshot()?;
-        Some((snapshot.last_included_index, snapshot.last_included_term))
-    }
-
-    /// Returns the term of an entry that is in the log, or is the last of the snapshot.
-    fn term_at(&self, index: u64) -> Option<u64> {
-        let entries = self.log.entries().iter().map(|entry| (entry.index, entry.term));
-        let mut known = entries.chain(self.covered()).chain([(0, 0)]);
-        known.find(|(at, _)| *at == index).map(|(_, term)| term)
-    }
-
-    /// Applies committed entries and reports the end of the log to the election.
-    fn catch_up(&mut self) {
-        // A log that hands out entries in pages gets further calls, up to a bound.
-        for _ in 0..64 {
-            let committed = self.log.apply_committed();
-            self.state.extend(committed.iter().map(|it| entry(it).value));
-            if committed.is_empty() || self.state.len() as u64 >= self.log.commit_index() {
-                break;
-            }
+    /// Returns the position of the last entry, which may be in the snapshot.
+    pub(super) fn last_position(&self) -> Position {
+        match self.log.entries().last() {
+            Some(last) => Position::new(last.index, last.term),
+            None => self.snapshot_end(),
         }
-        let (index, term) = self.last();
-        self.election.update_log(index, term);
     }
 
-    /// Returns the next request for a follower, if this node leads.
-    pub(super) fn next_for(&self, to: usize) -> Option<Request> {
-        let progress = self.progress.get(to).filter(|_| self.leads())?;
+    /// Returns the next request for a follower, if this node leads. Compacted entries can only be
+    /// sent as a snapshot.
+    pub(super) fn next_request(&self, follower: usize) -> Option<Request> {
+        if !self.leads() {
+            return None;
+        }
+        let progress = self.progress.get(follower)?;
         let term = self.election.current_term();
-        // Compacted entries can only be sent as a snapshot.
-        let entries = self.log.entries();
-        let begins = entries.first().map_or(self.last().0 + 1, |first| first.index);
-        match self.term_at(progress.tried) {
-            Some(prev_log_term) if progress.tried + 1 >= begins => {
-                let rest = entries
+
+        let first_in_log = match self.log.entries().first() {
+            Some(first) => first.index,
+            None => self.snapshot_end().index + 1,
+        };
+        let has_next_entries = progress.next_prev + 1 >= first_in_log;
+
+        if has_next_entries && let Some(prev_log_term) = self.term_at(progress.next_prev) {
+            let mut request = self.heartbeat(Position::new(progress.next_prev, prev_log_term));
+            if !progress.is_probing {
+                let later_entries = self
+                    .log
+                    .entries()
                     .iter()
-                    .filter(|entry| progress.found && entry.index > progress.tried);
-                Some(Request::Append(AppendEntries {
-                    term,
-                    leader_id: self.place as u64 + 1,
-                    prev_log_index: progress.tried,
-                    prev_log_term,
-                    entries: rest.cloned().collect::<Vec<LogEntry>>(),
-                    leader_commit: self.log.commit_index(),
-                }))
+                    .filter(|entry| entry.index > progress.next_prev);
+                request.entries = later_entries.cloned().collect();
             }
-            _ => Some(Request::Install(term, self.snapshots.snapshot()?.clone())),
+            return Some(Request::Append(request));
         }
+
+        let snapshot = self.snapshots.snapshot()?.clone();
+        Some(Request::Install { term, snapshot })
     }
 
     /// Returns whether a follower is known to have this node's whole log.
-    pub(super) fn is_matched_by(&self, other: usize) -> bool {
-        self.progress.get(other).is_none_or(|it| it.matched == self.last().0)
+    pub(super) fn is_matched_by(&self, follower: usize) -> bool {
+        let last_index = self.last_position().index;
+        self.progress
+            .get(follower)
+            .is_none_or(|progress| progress.matched == last_index)
     }
 
-    /// Handles a request.
-    pub(super) fn receive(&mut self, request: Request) -> Response {
-        let response = match request {
+    pub(super) fn handle_request(&mut self, request: Request) -> Response {
+        match request {
             Request::Vote(request) => {
                 let response = self.election.handle_request_vote(&request);
-                return Response::Voted(response.term, response.vote_granted);
-            }
-            Request::Append(request) => {
-                self.election.observe_leader(request.term);
-                let current = self.election.current_term();
-                let response = self.log.handle_append_entries(&request, current);
-                let (prev, hint) = (request.prev_log_index, response.match_index);
-                let matched = if response.success {
-                    Ok(hint.unwrap_or(prev.saturating_add(request.entries.len() as u64)))
-                } else {
-                    Err(hint.unwrap_or(prev.saturating_sub(1)))
-                };
-                Response::Stored(request.term, response.term, matched)
-            }
-            Request::Install(term, snapshot) => {
-                let index = snapshot.last_included_index;
-                if self.election.observe_leader(term) {
-                    if self.log.commit_index() < index {
-                        self.state.clone_from(&snapshot.data);
-                    }
-                    self.log.restore(&snapshot);
-                    self.snapshots.install_snapshot(snapshot);
+                Response::Vote {
+                    term: response.term,
+                    granted: response.vote_granted,
                 }
-                Response::Stored(term, self.election.current_term(), Ok(index))
             }
-        };
-        self.catch_up();
-        response
+            Request::Append(request) => self.handle_append(&request),
+            Request::Install { term, snapshot } => self.handle_snapshot(term, snapshot),
+        }
     }
 
-    /// Handles a response.
-    pub(super) fn handle_response(&mut self, from: usize, response: Response, nodes: usize) {
+    /// Handles a response of the node with the index `from`.
+    pub(super) fn handle_response(&mut self, from: usize, response: Response) {
         match response {
-            Response::Voted(term, vote_granted) => {
-                let response = RequestVoteResponse { term, vote_granted };
-                let led = self.leads();
+            Response::Vote { term, granted } => {
+                let response = RequestVoteResponse {
+                    term,
+                    vote_granted: granted,
+                };
+                let was_leader = self.leads();
                 self.election.handle_vote_response(from as u64 + 1, &response);
-                if !led && self.leads() {
-                    self.lead(nodes);
+                if !was_leader && self.leads() {
+                    self.reset_progress();
                 }
             }
-            Response::Stored(asked_in, term, matched) => {
+            Response::Log {
+                request_term,
+                term,
+                outcome,
+            } => {
                 self.election.observe_term(term);
-                if self.leads() && asked_in == self.election.current_term() {
-                    self.learn(from, matched);
-                    self.commit();
+                let leads_that_term = self.leads() && request_term == self.election.current_term();
+                if leads_that_term && let Some(progress) = self.progress.get_mut(from) {
+                    progress.record(outcome);
+                    self.commit_what_a_majority_holds();
                 }
             }
         }
     }
 
-    fn learn(&mut self, of: usize, matched: Result<u64, u64>) {
-        let Some(progress) = self.progress.get_mut(of) else {
-            return;
+    /// Passes a leader's request to the election and to the log. If the log gives no `match_index`,
+    /// the response has the index that a leader would assume.
+    fn handle_append(&mut self, request: &AppendEntries) -> Response {
+        self.election.observe_leader(request.term);
+        let response = self.log.handle_append_entries(request, self.election.current_term());
+        self.after_log_change();
+
+        let outcome = if response.success {
+            let last_sent = request.prev_log_index.saturating_add(request.entries.len() as u64);
+            Outcome::Matched(response.match_index.unwrap_or(last_sent))
+        } else {
+            let one_back = request.prev_log_index.saturating_sub(1);
+            Outcome::Retry(response.match_index.unwrap_or(one_back))
         };
-        progress.found = matched.is_ok();
-        match matched {
-            Ok(index) => {
-                progress.matched = progress.matched.max(index);
-                progress.tried = progress.matched;
-            }
-            Err(index) => progress.tried = index.min(progress.tried.saturating_sub(1)).max(progress.matched),
+        Response::Log {
+            request_term: request.term,
+            term: response.term,
+            outcome,
         }
     }
 
-    /// Commits what more than half of the nodes hold, if it ends in an entry of this term (figure
-    /// 8).
-    fn commit(&mut self) {
-        let last = self.last().0;
-        let nodes = self.progress.iter().enumerate();
-        let held = nodes.map(|(node, it)| if node == self.place { last } else { it.matched });
-        let mut held: Vec<u64> = held.collect();
+    /// Installs a leader's snapshot, unless the leader's term is stale.
+    fn handle_snapshot(&mut self, request_term: u64, snapshot: Snapshot) -> Response {
+        let last_index = snapshot.last_included_index;
+
+        let is_current_leader = self.election.observe_leader(request_term);
+        if is_current_leader {
+            if self.log.commit_index() < last_index {
+                self.applied.clone_from(&snapshot.data);
+            }
+            self.log.restore(&snapshot);
+            self.snapshots.install_snapshot(snapshot);
+        }
+        self.after_log_change();
+
+        Response::Log {
+            request_term,
+            term: self.election.current_term(),
+            outcome: Outcome::Matched(last_index),
+        }
+    }
+
+    /// Makes a new leader probe each follower, starting at the end of the leader's log.
+    fn reset_progress(&mut self) {
+        let unknown = Progress {
+            next_prev: self.last_position().index,
+            matched: 0,
+            is_probing: true,
+        };
+        self.progress = vec![unknown; self.cluster_size];
+    }
+
+    /// Returns the position of the last entry that the snapshot covers, or the start of the log.
+    fn snapshot_end(&self) -> Position {
+        self.snapshots.snapshot().map_or(Position::START, end_of)
+    }
+
+    /// Returns the term of an entry that is in the log, or is the last of the snapshot. Index 0 has
+    /// term 0.
+    fn term_at(&self, index: u64) -> Option<u64> {
+        if let Some(entry) = self.log.entries().iter().find(|entry| entry.index == index) {
+            return Some(entry.term);
+        }
+
+        let snapshot_end = self.snapshot_end();
+        if index == snapshot_end.index {
+            return Some(snapshot_end.term);
+        }
+        (index == 0).then_some(0)
+    }
+
+    /// Returns this leader's request without entries, whose previous entry is at `prev`.
+    fn heartbeat(&self, prev: Position) -> AppendEntries {
+        AppendEntries {
+            term: self.election.current_term(),
+            leader_id: self.index as u64 + 1,
+            prev_log_index: prev.index,
+            prev_log_term: prev.term,
+            entries: Vec::new(),
+            leader_commit: self.log.commit_index(),
+        }
+    }
+
+    /// Applies the newly committed entries, and reports the end of the log to the election.
+    fn after_log_change(&mut self) {
+        for _ in 0..MAX_PAGES {
+            let page = self.log.apply_committed();
+            for entry in &page {
+                self.applied.push(to_entry(entry).value);
+            }
+
+            let has_applied_all = self.applied.len() as u64 >= self.log.commit_index();
+            if page.is_empty() || has_applied_all {
+                break;
+            }
+        }
+
+        let last = self.last_position();
+        self.election.update_log(last.index, last.term);
+    }
+
+    /// Returns the highest index that more than half of the nodes are known to hold.
+    fn majority_index(&self) -> u64 {
+        let mut held: Vec<u64> = self.progress.iter().map(|progress| progress.matched).collect();
+        if let Some(own) = held.get_mut(self.index) {
+            *own = self.last_position().index;
+        }
         sort(&mut held);
-        let index = held.get(held.len().saturating_sub(1) / 2).copied().unwrap_or(0);
+
+        let lower_median = held.len().saturating_sub(1) / 2;
+        held.get(lower_median).copied().unwrap_or(0)
+    }
+
+    /// Commits the entries that a majority holds, if the last of these entries is of the current
+    /// term (figure 8 of the Raft paper).
+    fn commit_what_a_majority_holds(&mut self) {
+        let index = self.majority_index();
         let term = self.election.current_term();
+
         if index > self.log.commit_index() && self.term_at(index) == Some(term) {
-            let request = confirmation(term, (index, term));
+            let mut request = self.heartbeat(Position::new(index, term));
+            request.leader_commit = index;
             self.log.handle_append_entries(&request, term);
         }
-        self.catch_up();
+        self.after_log_change();
     }
 }

@@ -2,9 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use ex27_protocol::{NodeIndex, NodeSet, NodeState, Response, Role, Script, Step, steps::*};
-use judge::{Case, Violation};
+use ex27_protocol::{NodeIndex, NodeSet, NodeState, Response, Step, steps::*};
+use judge::Violation;
 use proptest::{collection::vec, prelude::*};
+
+use crate::judge::Case;
 
 /// The nodes, as reports name them.
 pub const N1: NodeIndex = 0;
@@ -18,7 +20,16 @@ pub const NOBODY: NodeSet = 0;
 
 /// Returns the reach of a message that arrives at these nodes.
 pub fn reaching(nodes: &[NodeIndex]) -> NodeSet {
-    nodes.iter().fold(NOBODY, |set, node| set | 1 << node)
+    let mut set = NOBODY;
+    for node in nodes {
+        set |= 1 << node;
+    }
+    set
+}
+
+/// Returns the set of all nodes in a cluster of this size.
+pub fn everyone(size: u8) -> NodeSet {
+    (1 << size) - 1
 }
 
 /// The last observed state of each node. Absent nodes are in their initial state.
@@ -30,104 +41,112 @@ pub struct Transition<'a> {
     pub at: usize,
     pub step: &'a Step,
     /// All nodes before the step.
-    pub was: &'a Nodes,
+    pub before: &'a Nodes,
     /// All nodes after the step.
-    pub now: &'a Nodes,
+    pub after: &'a Nodes,
     /// The new states of the nodes that took part in the step.
-    pub views: &'a [NodeState],
+    pub involved: &'a [NodeState],
 }
 
-impl Transition<'_> {
-    /// Returns the old and the new state of each node that took part in the step.
-    pub fn changes(&self) -> impl Iterator<Item = (NodeState, &NodeState)> {
-        self.views.iter().map(|view| {
-            (
-                self.was.get(&view.node).cloned().unwrap_or_else(|| new(view.node)),
-                view,
-            )
-        })
-    }
-}
-
-fn new(node: NodeIndex) -> NodeState {
-    NodeState {
-        node,
-        role: Role::Follower,
-        term: 0,
-        commit: 0,
-        entries: Vec::new(),
-        state: Vec::new(),
-    }
-}
-
-/// Checks `predicate` after each cluster step.
-pub fn follow(
-    case: &Case<'_, Script>,
-    mut predicate: impl FnMut(&Transition<'_>) -> Result<(), Violation>,
+/// Calls `check` for each step of the cluster, and returns the first violation.
+pub fn for_each_transition(
+    case: &Case<'_>,
+    mut check: impl FnMut(&Transition<'_>) -> Result<(), Violation>,
 ) -> Result<(), Violation> {
-    let mut now = Nodes::new();
-    for (at, step, seen) in case
-        .steps()
-        .skip_while(|(_, step, _)| !matches!(step, Step::cluster { .. }))
-    {
-        let (Response::campaign(touched_states)
-        | Response::propose(touched_states)
-        | Response::send_heartbeat(touched_states)
-        | Response::take_snapshot(touched_states)
-        | Response::again(touched_states)
-        | Response::stabilize(touched_states)) = seen
-        else {
-            continue;
-        };
-        let was = now.clone();
-        now.extend(touched_states.0.iter().map(|view| (view.node, view.clone())));
-        let transition = Transition {
-            at,
-            step,
-            was: &was,
-            now: &now,
-            views: &touched_states.0,
-        };
-        predicate(&transition)?;
+    let mut has_cluster = false;
+    let mut nodes = Nodes::new();
+
+    for (at, step, response) in case.steps() {
+        has_cluster |= matches!(step, Step::new_cluster { .. });
+
+        if has_cluster && let Some(involved) = involved_nodes(response) {
+            let before = nodes.clone();
+            for state in involved {
+                nodes.insert(state.node, state.clone());
+            }
+            check(&Transition {
+                at,
+                step,
+                before: &before,
+                after: &nodes,
+                involved,
+            })?;
+        }
     }
     Ok(())
 }
 
-/// Returns the name of a node in reports.
-pub fn name(node: NodeIndex) -> String {
-    format!("n{}", node.saturating_add(1))
+/// Returns the states of the nodes that took part in a step, if that step is an event in a cluster.
+pub fn involved_nodes(response: &Response) -> Option<&[NodeState]> {
+    match response {
+        Response::campaign(states)
+        | Response::propose(states)
+        | Response::send_heartbeat(states)
+        | Response::take_snapshot(states)
+        | Response::redeliver(states)
+        | Response::stabilize(states) => Some(&states.0),
+        _ => None,
+    }
 }
 
-/// Generates a schedule: a series of candidacies, each followed by commands, heartbeats, snapshots
-/// and delayed requests.
-pub fn schedule(nodes: impl Strategy<Value = u8>) -> impl Strategy<Value = Vec<Step>> {
-    nodes.prop_flat_map(|nodes| {
-        let candidacies = vec(candidacy(nodes), 2..8);
-        candidacies.prop_map(move |candidacies| [vec![cluster(nodes)], candidacies.concat()].concat())
+/// Generates a schedule for a cluster of this size: a series of candidacies, each followed by
+/// commands, heartbeats, snapshots and delayed requests.
+pub fn schedules(size: u8) -> impl Strategy<Value = Vec<Step>> {
+    vec(candidacy(size), 2..8).prop_map(move |candidacies| {
+        let mut script = vec![new_cluster(size)];
+        script.extend(candidacies.concat());
+        script
     })
 }
 
-/// Generates a candidacy and the events that follow it.
-fn candidacy(nodes: u8) -> impl Strategy<Value = Vec<Step>> {
-    (0..nodes, reach(nodes)).prop_flat_map(move |(leader, reach)| {
-        vec(event(nodes, leader), 0..6).prop_map(move |events| [vec![campaign(leader, reach)], events].concat())
+/// Generates a candidacy and the events that follow the candidacy.
+fn candidacy(size: u8) -> impl Strategy<Value = Vec<Step>> {
+    let parts = (0..size).prop_flat_map(move |candidate| {
+        let events = vec(event(size, candidate), 0..6);
+        (Just(candidate), reach(size), events)
+    });
+    parts.prop_map(|(candidate, reach, events)| [vec![campaign(candidate, reach)], events].concat())
+}
+
+/// Generates a schedule of three nodes whose logs diverge: leaders change often, and each leader's
+/// commands reach at most one other node.
+pub fn diverging_schedules() -> impl Strategy<Value = Vec<Step>> {
+    const SIZE: u8 = 3;
+
+    let leadership = (0..SIZE, 1..SIZE, any::<bool>()).prop_map(|(leader, distance, is_isolated)| {
+        let voter = reaching(&[(leader + distance) % SIZE]);
+        let command_reach = if is_isolated { NOBODY } else { voter };
+
+        // The first candidacy may only teach the candidate the current term.
+        [
+            campaign(leader, voter),
+            campaign(leader, voter),
+            propose(leader, command_reach),
+        ]
+    });
+
+    vec(leadership, 6..12).prop_map(|leaderships| {
+        let mut script = vec![new_cluster(SIZE)];
+        script.extend(leaderships.concat());
+        script
     })
 }
 
 /// Generates the nodes that a message reaches: all, some or none.
-fn reach(nodes: u8) -> impl Strategy<Value = NodeSet> {
-    let all: NodeSet = (1 << nodes) - 1;
-    prop_oneof![1 => Just(all), 3 => 0..=all, 1 => Just(0)]
+fn reach(size: u8) -> impl Strategy<Value = NodeSet> {
+    let all = everyone(size);
+    prop_oneof![1 => Just(all), 3 => NOBODY..=all, 1 => Just(NOBODY)]
 }
 
 /// Generates an event, usually an action of `leader`.
-fn event(nodes: u8, leader: NodeIndex) -> impl Strategy<Value = Step> {
+fn event(size: u8, leader: NodeIndex) -> impl Strategy<Value = Step> {
+    let node = || 0..size;
     prop_oneof![
-        8 => reach(nodes).prop_map(move |reach| propose(leader, reach)),
-        2 => reach(nodes).prop_map(move |reach| send_heartbeat(leader, reach)),
-        2 => (0..nodes).prop_map(take_snapshot),
-        4 => (0..nodes, 0..nodes, 0..4_u8).prop_map(|(from, to, back)| again(from, to, back)),
-        2 => (0..nodes, reach(nodes)).prop_map(|(node, reach)| propose(node, reach)),
-        1 => (0..nodes, reach(nodes)).prop_map(|(node, reach)| campaign(node, reach)),
+        8 => reach(size).prop_map(move |reach| propose(leader, reach)),
+        2 => reach(size).prop_map(move |reach| send_heartbeat(leader, reach)),
+        2 => node().prop_map(take_snapshot),
+        4 => (node(), node(), 0..4_u8).prop_map(|(from, to, age)| redeliver(from, to, age)),
+        2 => (node(), reach(size)).prop_map(|(node, reach)| propose(node, reach)),
+        1 => (node(), reach(size)).prop_map(|(node, reach)| campaign(node, reach)),
     ]
 }

@@ -1,39 +1,47 @@
-//! A model of a log, built from the submission's responses. It rejects only changes that lose or
-//! corrupt entries.
-//!
-//! A call is judged once `entries` and `commit_index` have been read after it. If shrinking removes
-//! one of these reads, the rest of the script is not judged.
+//! A model of a log, built from the submission's responses. The model rejects only changes that
+//! lose or corrupt entries.
 
-use std::collections::BTreeMap;
+use ex27_protocol::{AppendRequest, AppendResponse, Entry, History, OWN_TERM, Position, Response, Step, TERMS};
+use judge::Violation;
 
-use ex27_protocol::{AppendRequest, AppendResponse, Entry, History, Response, Script, Slot, Step, TERMS};
-use judge::{Case, Violation};
+use crate::judge::Mismatch;
 
-/// The expected and the actual outcome of a call.
-type Mismatch = (String, String);
-
+const APPENDING: &str = "R7: `append` adds one entry at the end of the log.";
+const RECEIVING: &str = "R8: a log accepts only a current, matching request, and removes only conflicting entries.";
+const COMMITTING: &str = "R10: `commit_index` never decreases, and covers only entries known to match the leader's.";
+const APPLYING: &str = "R10: `apply_committed` returns each committed entry once, in order.";
 const COMPACTION: &str = "R12: a snapshot replaces the whole log, which then continues as if nothing had been removed.";
 const RESTORATION: &str = "R13: `restore` replaces the covered entries, and keeps later ones only if the log matches.";
 
-/// A call that may change a log.
-enum Change<'a> {
-    Request(AppendRequest, &'a AppendResponse),
-    /// `append`. The entry's index is not set.
-    Append(Entry),
-    /// `restore`, with the snapshot's index and term.
-    Restore(u64, u64),
-    /// `create_snapshot`, with the index and term of the manager's snapshot afterwards.
-    Compact(Option<(u64, u64)>),
+/// The most indices that a message lists.
+const MAX_LISTED_INDICES: usize = 20;
+
+/// The state of a log after a call.
+#[derive(Default)]
+pub struct Observation<'a> {
+    pub entries: &'a [Entry],
+    pub commit: u64,
+    /// The manager's snapshot, which is read only after `create_snapshot`.
+    pub snapshot: Option<Entry>,
 }
 
+/// The changes that a call may make to the entries. The default allows no change.
 #[derive(Default)]
-struct Model<'a> {
-    /// The last observed entries and commit index.
+struct Allowed {
+    /// The index from which entries may be removed.
+    removable_from: Option<u64>,
+    /// The entries that may be added.
+    new_entries: Vec<Entry>,
+}
+
+/// The last observed state of a log, and the limits that the calls so far have set.
+#[derive(Default)]
+pub struct Model<'a> {
     entries: &'a [Entry],
     commit: u64,
     /// The `current_term` that the driver passes.
     term: u64,
-    /// The highest index that may be missing, because a snapshot covers it.
+    /// The highest index that may be missing, because a snapshot covers the index.
     covered: u64,
     /// The highest index that the state machine has, by `apply_committed` or a snapshot.
     applied: u64,
@@ -41,341 +49,367 @@ struct Model<'a> {
     safe_commit: u64,
     /// The highest index known to match the log of the leader of `term`.
     verified: u64,
-    /// The index and term of the manager's snapshot.
-    snapshot: Option<(u64, u64)>,
+    /// The end of the manager's snapshot.
+    snapshot_end: Option<Position>,
     /// The rule of the last call to `create_snapshot` or `restore`.
     snapshot_rule: Option<&'static str>,
 }
 
 /// Returns the entry with `index` in a list of consecutive entries.
-fn at(entries: &[Entry], index: u64) -> Option<&Entry> {
-    entries.get(usize::try_from(index.checked_sub(entries.first()?.index)?).ok()?)
+fn entry_at(entries: &[Entry], index: u64) -> Option<&Entry> {
+    let first_index = entries.first()?.index;
+    let offset = index.checked_sub(first_index)?;
+    entries.get(usize::try_from(offset).ok()?)
 }
 
-fn is_consecutive(after: u64, entries: &[Entry]) -> bool {
-    (1..)
-        .zip(entries)
-        .all(|(offset, entry)| entry.index.checked_sub(after) == Some(offset))
+/// Returns whether `entries`, a list of consecutive entries, has `entry` at the entry's index.
+fn holds(entries: &[Entry], entry: &Entry) -> bool {
+    entry_at(entries, entry.index) == Some(entry)
 }
 
-/// Returns the slot of a step that may change a log.
-pub fn changed_slot(step: &Step) -> Option<Slot> {
-    match *step {
-        Step::replicate { n, .. }
-        | Step::forge { n, .. }
-        | Step::deliver { n, .. }
-        | Step::write { n, .. }
-        | Step::append { n, .. }
-        | Step::restore { n, .. }
-        | Step::restore_snapshot { n, .. }
-        | Step::compact { n }
-        | Step::create_snapshot { n, .. } => Some(n),
-        _ => None,
-    }
-}
-
-/// The property that no call loses, corrupts or repeats an entry, or commits an unsafe one.
-pub fn log_is_safe(case: &Case<'_, Script>) -> Result<(), Violation> {
-    let steps: Vec<_> = case.steps().map(|(_, step, response)| (step, response)).collect();
-    let mut models = BTreeMap::<Slot, Model<'_>>::new();
-    for (index, (step, response)) in steps.iter().copied().enumerate() {
-        if let (Step::apply { n }, Response::apply(entries)) = (step, response) {
-            let model = models.entry(*n).or_default();
-            let result = model.apply(entries);
-            let rule = "R10: `apply_committed` returns each committed entry once, in order.";
-            result.map_err(|mismatch| model.violation(index, mismatch, rule))?;
-        } else if let Some(slot) = changed_slot(step) {
-            let &[
-                (Step::entries { n: first }, Response::entries(entries)),
-                (Step::commit { n: second }, Response::commit(commit)),
-                ref rest @ ..,
-            ] = &steps[index + 1..]
-            else {
-                return Ok(());
-            };
-            if [*first, *second] != [slot; 2] {
-                return Ok(());
-            }
-            let model = models.entry(slot).or_default();
-            let change = match (step, rest.first()) {
-                (&Step::create_snapshot { value, len, .. }, Some((_, Response::kept_snapshot(kept)))) => {
-                    let last = kept.map(|kept| (kept.index, kept.term));
-                    let data = (if len == 0 { 0 } else { value }, len);
-                    if last != model.snapshot && kept.is_some_and(|kept| (kept.value, kept.len) != data) {
-                        return Err(
-                            Violation::new(index, "a snapshot of the given state", format!("{kept:?}"))
-                                .rule(COMPACTION),
-                        );
-                    }
-                    Some(Change::Compact(last))
-                }
-                (Step::create_snapshot { .. }, _) => return Ok(()),
-                _ => model.interpret(step, response),
-            };
-            let Some(change) = change else { continue };
-
-            let result = model.update(&change, entries);
-            let rule = match change {
-                Change::Append(_) => "R7: `append` adds one entry at the end of the log.",
-                _ => "R8: a log accepts only a current, matching request, and removes only conflicting entries.",
-            };
-            result.map_err(|mismatch| model.violation(index, mismatch, rule))?;
-
-            let result = model.update_commit(*commit);
-            let rule = "R10: `commit_index` never decreases, and covers only entries known to match the leader's.";
-            result.map_err(|mismatch| model.violation(index, mismatch, rule))?;
+/// Returns whether the indices of `entries` are `prev_index + 1`, `prev_index + 2` and so on.
+fn is_consecutive(prev_index: u64, entries: &[Entry]) -> bool {
+    for (offset, entry) in (1..).zip(entries) {
+        if prev_index.checked_add(offset) != Some(entry.index) {
+            return false;
         }
     }
-    Ok(())
+    true
 }
 
 impl<'a> Model<'a> {
-    /// Returns the call that the driver makes for a step, and tracks its `current_term`.
-    fn interpret(&mut self, step: &Step, response: &'a Response) -> Option<Change<'a>> {
-        let (term, change) = match (step, response) {
-            (
-                &Step::replicate {
-                    n,
-                    term,
-                    prev,
-                    count,
-                    commit,
-                },
-                Response::replicate(response),
-            ) => {
-                let request = History::of(n).part(term, prev, count, commit);
-                (request.term, Change::Request(request, response))
-            }
-            (Step::forge { prev, indices, .. }, Response::forge(response)) => {
-                let request = AppendRequest::forged(*prev, indices);
-                (request.term, Change::Request(request, response))
-            }
-            (Step::deliver { request, .. }, Response::deliver(response)) => {
-                (request.term, Change::Request(request.clone(), response))
-            }
-            (&Step::write { value, .. }, _) => {
-                let term = self.term.max(TERMS + 1);
-                (
-                    term,
-                    Change::Append(Entry {
-                        index: 0,
-                        term,
-                        value,
-                        len: 1,
-                    }),
-                )
-            }
-            (&Step::append { term, value, len, .. }, _) => {
-                let value = if len == 0 { 0 } else { value };
-                (
-                    term,
-                    Change::Append(Entry {
-                        index: 0,
-                        term,
-                        value,
-                        len,
-                    }),
-                )
-            }
-            (&Step::restore { n, term, index }, _) => {
-                let (index, last_term) = History::of(n).snapshot(term, index)?;
-                (term.clamp(1, TERMS), Change::Restore(index, last_term))
-            }
-            (Step::restore_snapshot { last, .. }, _) => (0, Change::Restore(last.index, last.term)),
-            (_, Response::compact(snapshot)) => (0, Change::Compact(*snapshot)),
-            _ => return None,
-        };
-        if term > self.term {
-            (self.term, self.verified) = (term, 0);
-        }
-        Some(change)
-    }
-
-    /// Reports a mismatch under `rule`, or under the rule of a snapshot that came before it.
-    fn violation(&self, step: usize, (expected, actual): Mismatch, rule: &str) -> Violation {
-        Violation::new(step, expected, actual).rule(self.snapshot_rule.unwrap_or(rule))
-    }
-
-    fn last_index(&self) -> u64 {
-        self.entries.last().map_or(0, |entry| entry.index).max(self.covered)
-    }
-
-    fn apply(&mut self, applied: &[Entry]) -> Result<(), Mismatch> {
+    /// Judges the entries that `apply_committed` has returned in the step `at`. Each entry must be
+    /// committed, and must follow the last entry that the state machine has.
+    pub fn judge_apply(&mut self, at: usize, applied: &[Entry]) -> Result<(), Violation> {
         for entry in applied {
-            let next = at(self.entries, self.applied + 1).filter(|next| next.index <= self.safe_commit);
-            if next != Some(entry) {
-                let expected = next.map_or("no further entry".to_owned(), |next| format!("{next:?} next"));
-                return Err((
-                    format!("{expected}, after index {}", self.applied),
-                    format!("{entry:?}"),
-                ));
+            let due = entry_at(self.entries, self.applied + 1).filter(|next| next.index <= self.safe_commit);
+
+            if due != Some(entry) {
+                let expected = match due {
+                    Some(due) => format!("{due:?} next, after index {}", self.applied),
+                    None => format!("no further entry, after index {}", self.applied),
+                };
+                return Err(self.violation(at, Mismatch::new(expected, format!("{entry:?}")), APPLYING));
             }
             self.applied += 1;
         }
         Ok(())
     }
 
-    /// Judges the `entries` that were observed after `change`.
-    fn update(&mut self, change: &Change<'_>, entries: &'a [Entry]) -> Result<(), Mismatch> {
-        // The index from which entries may be removed, and the entries that may be added.
-        let (removable, new) = match *change {
-            Change::Request(ref request, response) => self.receive(request, response, entries)?,
-            Change::Append(entry) => {
-                let entry = Entry {
-                    index: self.last_index() + 1,
-                    ..entry
+    /// Judges the step `at`, which may have changed the log, by the log's state `after` the step.
+    pub fn judge_call(
+        &mut self,
+        at: usize,
+        step: &Step,
+        response: &Response,
+        after: &Observation<'a>,
+    ) -> Result<(), Violation> {
+        let is_append = matches!(step, Step::write { .. } | Step::append { .. });
+        let rule = if is_append { APPENDING } else { RECEIVING };
+
+        let allowed = self.record_call(step, response, after);
+        let result = allowed.and_then(|allowed| self.update_entries(after.entries, &allowed));
+        result.map_err(|mismatch| self.violation(at, mismatch, rule))?;
+
+        let result = self.update_commit(after.commit);
+        result.map_err(|mismatch| self.violation(at, mismatch, COMMITTING))
+    }
+
+    /// Reports a mismatch under `rule`, or under the rule of an earlier snapshot, which is then the
+    /// likelier cause.
+    fn violation(&self, at: usize, mismatch: Mismatch, rule: &str) -> Violation {
+        mismatch.into_violation(at, self.snapshot_rule.unwrap_or(rule))
+    }
+
+    /// Records the call that the driver makes for `step`. Returns the changes that the call allows.
+    fn record_call(&mut self, step: &Step, response: &Response, after: &Observation<'_>) -> Result<Allowed, Mismatch> {
+        match (step, response) {
+            (Step::replicate { slot, part }, Response::replicate(response)) => {
+                self.record_request(&History::of(*slot).request(*part), response, after.entries)
+            }
+            (Step::forge { prev, indices, .. }, Response::forge(response)) => {
+                self.record_request(&AppendRequest::forged(*prev, indices), response, after.entries)
+            }
+            (Step::deliver { request, .. }, Response::deliver(response)) => {
+                self.record_request(request, response, after.entries)
+            }
+            (&Step::write { value, .. }, _) => self.record_append(self.term.max(OWN_TERM), value, 1, after.entries),
+            (&Step::append { term, value, len, .. }, _) => self.record_append(term, value, len, after.entries),
+            (&Step::restore { slot, term, index }, _) => {
+                let Some(snapshot) = History::of(slot).snapshot(term, index) else {
+                    return Ok(Allowed::default());
                 };
-                if entries.last() != Some(&entry) {
-                    return Err((
-                        format!("a log that ends in {entry:?}"),
-                        format!("it ends in {:?}", entries.last()),
-                    ));
-                }
-                (None, vec![entry])
+                self.raise_term(term.clamp(1, TERMS));
+                self.record_restore(snapshot.position(), after.entries)
             }
-            Change::Restore(index, term) => (self.restore(index, term, entries)?, Vec::new()),
-            Change::Compact(snapshot) => {
-                self.compact(snapshot)?;
-                (None, Vec::new())
+            (Step::restore_snapshot { snapshot, .. }, _) => self.record_restore(snapshot.position(), after.entries),
+            (_, Response::compact(snapshot_end)) => self.record_compaction(*snapshot_end),
+            (&Step::create_snapshot { value, len, .. }, _) => self.record_own_snapshot(value, len, after.snapshot),
+            _ => Ok(Allowed::default()),
+        }
+    }
+
+    /// Adopts `term` if it is higher. No entry is yet known to match the new leader's log.
+    fn raise_term(&mut self, term: u64) {
+        if term > self.term {
+            self.term = term;
+            self.verified = 0;
+        }
+    }
+
+    fn last_index(&self) -> u64 {
+        self.entries.last().map_or(0, |entry| entry.index).max(self.covered)
+    }
+
+    /// Returns whether the log has an entry with the index and the term of `position`.
+    fn matches(&self, position: Position) -> bool {
+        entry_at(self.entries, position.index).is_some_and(|own| own.term == position.term)
+    }
+
+    /// Checks that the log differs from its previous state only as `allowed`, and records its new
+    /// `entries`.
+    fn update_entries(&mut self, entries: &'a [Entry], allowed: &Allowed) -> Result<(), Mismatch> {
+        self.check_indices(entries)?;
+
+        for old in self.entries {
+            let is_removable =
+                old.index <= self.covered || allowed.removable_from.is_some_and(|from| old.index >= from);
+            if !is_removable && !holds(entries, old) {
+                let expected = format!("{old:?} stays, because nothing conflicts with it");
+                return Err(Mismatch::new(expected, "it is removed"));
             }
-        };
-        if let Some(first) = entries.first()
-            && !(first.index <= self.covered + 1 && is_consecutive(first.index, &entries[1..]))
-        {
-            let indices: Vec<u64> = entries.iter().map(|entry| entry.index).take(20).collect();
-            return Err((
-                format!("consecutive indices from {}", self.covered + 1),
-                format!("indices {indices:?}"),
-            ));
         }
-        let is_needed = |entry: &&Entry| entry.index > self.covered && removable.is_none_or(|from| entry.index < from);
-        if let Some(lost) = self
-            .entries
-            .iter()
-            .filter(is_needed)
-            .find(|entry| at(entries, entry.index) != Some(entry))
-        {
-            return Err((
-                format!("{lost:?} stays, because nothing conflicts with it"),
-                "it is removed".to_owned(),
-            ));
+
+        let unchanged = entries.iter().take_while(|entry| holds(self.entries, entry)).count();
+        for entry in &entries[unchanged..] {
+            if !holds(&allowed.new_entries, entry) {
+                let expected = "from its first change on, the log has only entries of a valid, matching call";
+                return Err(Mismatch::new(expected, format!("it has {entry:?}")));
+            }
         }
-        let mut changed = entries
-            .iter()
-            .skip_while(|entry| at(self.entries, entry.index) == Some(entry));
-        if let Some(foreign) = changed.find(|entry| at(&new, entry.index) != Some(entry)) {
-            let expected = "from its first change on, the log has only entries of a valid, matching call";
-            return Err((expected.to_owned(), format!("it has {foreign:?}")));
-        }
+
         self.entries = entries;
         Ok(())
     }
 
-    /// Judges the commit index that was observed after a change.
+    /// Fails if `entries` have a gap, or leave a gap after the snapshot.
+    fn check_indices(&self, entries: &[Entry]) -> Result<(), Mismatch> {
+        let Some((first, rest)) = entries.split_first() else {
+            return Ok(());
+        };
+
+        let follows_the_snapshot = first.index <= self.covered + 1;
+        if follows_the_snapshot && is_consecutive(first.index, rest) {
+            return Ok(());
+        }
+
+        let indices: Vec<u64> = entries
+            .iter()
+            .take(MAX_LISTED_INDICES)
+            .map(|entry| entry.index)
+            .collect();
+        let expected = format!("consecutive indices from {}", self.covered + 1);
+        Err(Mismatch::new(expected, format!("indices {indices:?}")))
+    }
+
+    /// Records the new commit index. Fails if the index has decreased or covers an unsafe entry.
     fn update_commit(&mut self, commit: u64) -> Result<(), Mismatch> {
         if commit < self.commit || commit > self.safe_commit {
-            return Err((
-                format!("a commit index from {} to {}", self.commit, self.safe_commit),
-                commit.to_string(),
-            ));
+            let expected = format!("a commit index from {} to {}", self.commit, self.safe_commit);
+            return Err(Mismatch::new(expected, commit.to_string()));
         }
         self.commit = commit;
         Ok(())
     }
 
-    /// Judges a response. Returns the index of the first conflict, and the entries to accept.
-    fn receive(
+    /// Records that the leader of `term` has appended a command of `len` times the byte `value`.
+    /// Fails unless the entries `after` the call end in that command, at the next index.
+    fn record_append(&mut self, term: u64, value: u8, len: u32, after: &[Entry]) -> Result<Allowed, Mismatch> {
+        self.raise_term(term);
+
+        let entry = Entry::new(Position::new(self.last_index() + 1, term), value, len);
+        if after.last() != Some(&entry) {
+            let expected = format!("a log that ends in {entry:?}");
+            return Err(Mismatch::new(expected, format!("it ends in {:?}", after.last())));
+        }
+
+        Ok(Allowed {
+            removable_from: None,
+            new_entries: vec![entry],
+        })
+    }
+
+    /// Records a request. Fails if the log accepts a request that it must refuse, or acknowledges
+    /// entries that are not known to match. A refusal is always safe.
+    fn record_request(
         &mut self,
         request: &AppendRequest,
         response: &AppendResponse,
         after: &[Entry],
-    ) -> Result<(Option<u64>, Vec<Entry>), Mismatch> {
-        let (prev, prev_term) = request.prev;
-        let sent = request.entries.iter().map(|entry| (entry.index, entry.term));
-        let differs = |(index, term): &(u64, u64)| {
-            *index > self.covered && at(self.entries, *index).is_some_and(|own| own.term != *term)
-        };
-        let conflict = [request.prev]
-            .into_iter()
-            .chain(sent)
-            .find(differs)
-            .map(|(index, _)| index);
-        let (reason, conflict) = if request.term < self.term {
-            ("its term is stale", None)
-        } else if !is_consecutive(prev, &request.entries) {
-            ("its indices are not consecutive", None)
-        } else if conflict.is_some_and(|index| index <= self.commit.max(self.applied)) {
-            ("it conflicts with a committed entry", None)
-        } else if prev > self.covered && at(self.entries, prev).is_none_or(|own| own.term != prev_term) {
-            (
-                "the log lacks its previous entry",
-                conflict.filter(|index| *index == prev),
-            )
-        } else {
-            let is_stored = |entry: &&Entry| entry.index <= self.covered || at(after, entry.index) == Some(entry);
-            let stored = prev + request.entries.iter().take_while(is_stored).count() as u64;
-            // By log matching, a log that ends in the leader's term is a prefix of the leader's.
-            let prefix = after
-                .last()
-                .filter(|last| last.term == request.term)
-                .map_or(0, |last| last.index);
-            self.verified = self.verified.max(stored).max(prefix).max(self.commit).max(self.covered);
-            self.safe_commit = self.safe_commit.max(request.commit.min(self.verified));
-            let claimed = response.match_index.unwrap_or(prev + request.entries.len() as u64);
-            if response.success && claimed > self.verified {
-                let expected = format!(
-                    "a success up to index {} at most, the last that is known to match",
-                    self.verified
-                );
-                return Err((expected, format!("a success up to index {claimed}")));
+    ) -> Result<Allowed, Mismatch> {
+        self.raise_term(request.term);
+        let conflict = self.first_conflict(request);
+
+        if let Some(reason) = self.reason_to_ignore(request, conflict) {
+            require_refusal(response, reason)?;
+            return Ok(Allowed::default());
+        }
+
+        let lacks_prev = request.prev.index > self.covered && !self.matches(request.prev);
+        if lacks_prev {
+            require_refusal(response, "the log lacks its previous entry")?;
+            // It is safe to remove a conflicting previous entry, and all entries after that one.
+            return Ok(Allowed {
+                removable_from: conflict.filter(|index| *index == request.prev.index),
+                new_entries: Vec::new(),
+            });
+        }
+
+        self.verified = self.verified.max(self.last_matching_index(request, after));
+        self.safe_commit = self.safe_commit.max(request.commit.min(self.verified));
+
+        let last_sent = request.prev.index + request.entries.len() as u64;
+        let acknowledged = response.match_index.unwrap_or(last_sent);
+        if response.success && acknowledged > self.verified {
+            let expected = format!(
+                "a success up to index {} at most, the last that is known to match",
+                self.verified
+            );
+            return Err(Mismatch::new(expected, format!("a success up to index {acknowledged}")));
+        }
+
+        Ok(Allowed {
+            removable_from: conflict,
+            new_entries: request.entries.clone(),
+        })
+    }
+
+    /// Returns the first index at which `request` has another term than the log. The request's
+    /// previous entry counts too, and entries that a snapshot covers do not.
+    fn first_conflict(&self, request: &AppendRequest) -> Option<u64> {
+        let mut positions = vec![request.prev];
+        positions.extend(request.entries.iter().map(Entry::position));
+
+        for position in positions {
+            let is_in_log = position.index > self.covered && entry_at(self.entries, position.index).is_some();
+            if is_in_log && !self.matches(position) {
+                return Some(position.index);
             }
-            return Ok((conflict, request.entries.clone()));
-        };
-        if response.success {
-            return Err((format!("a refusal, because {reason}"), "a success".to_owned()));
         }
-        Ok((conflict, Vec::new()))
+        None
     }
 
-    /// Records a received snapshot. Returns the index from which entries may be removed.
-    fn restore(&mut self, index: u64, term: u64, after: &[Entry]) -> Result<Option<u64>, Mismatch> {
+    /// Returns why `request` must change nothing, if the request is stale or impossible (R11).
+    /// `conflict` is the index of the request's first conflict with the log.
+    fn reason_to_ignore(&self, request: &AppendRequest, conflict: Option<u64>) -> Option<&'static str> {
+        let last_committed = self.commit.max(self.applied);
+
+        if request.term < self.term {
+            Some("its term is stale")
+        } else if !is_consecutive(request.prev.index, &request.entries) {
+            Some("its indices are not consecutive")
+        } else if conflict.is_some_and(|index| index <= last_committed) {
+            Some("it conflicts with a committed entry")
+        } else {
+            None
+        }
+    }
+
+    /// Returns the last index up to which the entries `after` a matching request are known to be
+    /// the leader's. The log may have stored only a part of the request.
+    fn last_matching_index(&self, request: &AppendRequest, after: &[Entry]) -> u64 {
+        let is_stored = |entry: &&Entry| entry.index <= self.covered || holds(after, entry);
+        let stored_count = request.entries.iter().take_while(is_stored).count();
+        let mut last_matching = request.prev.index + stored_count as u64;
+
+        // By log matching, a log that ends in the leader's term is a prefix of the leader's log.
+        if let Some(last) = after.last()
+            && last.term == request.term
+        {
+            last_matching = last_matching.max(last.index);
+        }
+
+        // Every leader has the committed entries.
+        last_matching.max(self.commit).max(self.covered)
+    }
+
+    /// Records a received snapshot that ends at `end`. Fails if the log does not match the
+    /// snapshot, but still has entries `after` the call.
+    fn record_restore(&mut self, end: Position, after: &[Entry]) -> Result<Allowed, Mismatch> {
         self.snapshot_rule = Some(RESTORATION);
-        if index <= self.commit.max(self.covered) {
+
+        let is_already_committed = end.index <= self.commit.max(self.covered);
+        if is_already_committed {
             // The caller keeps its state machine, which still needs the unapplied entries.
-            self.covered = self.covered.max(index.min(self.applied));
-            return Ok(None);
+            self.covered = self.covered.max(end.index.min(self.applied));
+            return Ok(Allowed::default());
         }
-        (self.covered, self.applied) = (index, index);
-        self.safe_commit = self.safe_commit.max(index);
-        if at(self.entries, index).is_some_and(|own| own.term == term) {
-            return Ok(None);
+
+        self.cover_up_to(end.index);
+        if self.matches(end) {
+            return Ok(Allowed::default());
         }
-        match after.last() {
-            Some(kept) => Err((
-                "no entries, because the log does not match the snapshot".to_owned(),
-                format!("it keeps {kept:?}"),
-            )),
-            None => Ok(Some(0)),
+
+        if let Some(kept) = after.last() {
+            let expected = "no entries, because the log does not match the snapshot";
+            return Err(Mismatch::new(expected, format!("it keeps {kept:?}")));
         }
+        Ok(Allowed {
+            removable_from: Some(0),
+            new_entries: Vec::new(),
+        })
     }
 
-    /// Records the manager's snapshot after `create_snapshot`, which may have done nothing.
-    fn compact(&mut self, snapshot: Option<(u64, u64)>) -> Result<(), Mismatch> {
-        self.snapshot_rule = Some(COMPACTION);
-        if std::mem::replace(&mut self.snapshot, snapshot) == snapshot {
-            return Ok(());
+    /// Records a call of `create_snapshot` with a state of `len` times the byte `value`. Fails if
+    /// the manager's `kept` snapshot is new, but has another state.
+    fn record_own_snapshot(&mut self, value: u8, len: u32, kept: Option<Entry>) -> Result<Allowed, Mismatch> {
+        let kept_end = kept.as_ref().map(Entry::position);
+
+        if let Some(kept) = kept
+            && kept_end != self.snapshot_end
+            && kept != Entry::new(kept.position(), value, len)
+        {
+            self.snapshot_rule = Some(COMPACTION);
+            return Err(Mismatch::new("a snapshot of the given state", format!("{kept:?}")));
         }
-        let last = self.entries.last().map(|entry| (entry.index, entry.term));
-        let is_last = |(index, _): (u64, u64)| index == self.last_index() && (last.is_none() || last == snapshot);
-        if !snapshot.is_some_and(is_last) {
-            return Err((
-                format!("a snapshot with the index and term of the last entry, {last:?}"),
-                format!("{snapshot:?}"),
-            ));
-        }
-        self.covered = self.last_index();
-        self.applied = self.covered;
-        self.safe_commit = self.safe_commit.max(self.covered);
-        Ok(())
+        self.record_compaction(kept_end)
     }
+
+    /// Records the end of the manager's snapshot after `create_snapshot`, which may have done
+    /// nothing. Fails if a new snapshot does not end at the log's last entry.
+    fn record_compaction(&mut self, snapshot_end: Option<Position>) -> Result<Allowed, Mismatch> {
+        self.snapshot_rule = Some(COMPACTION);
+        if snapshot_end == self.snapshot_end {
+            return Ok(Allowed::default());
+        }
+        self.snapshot_end = snapshot_end;
+
+        // The term can be compared only if the last entry is still in the log.
+        let last_entry = self.entries.last().map(Entry::position);
+        let has_last_index = snapshot_end.is_some_and(|end| end.index == self.last_index());
+        let has_last_term = last_entry.is_none() || last_entry == snapshot_end;
+        if !has_last_index || !has_last_term {
+            let expected = format!("a snapshot with the index and term of the last entry, {last_entry:?}");
+            return Err(Mismatch::new(expected, format!("{snapshot_end:?}")));
+        }
+
+        self.cover_up_to(self.last_index());
+        Ok(Allowed::default())
+    }
+
+    /// Records that a snapshot covers the entries up to `index`, which count as committed and
+    /// applied.
+    fn cover_up_to(&mut self, index: u64) {
+        self.covered = index;
+        self.applied = index;
+        self.safe_commit = self.safe_commit.max(index);
+    }
+}
+
+/// Fails if `response` is a success, although the request must be refused for this `reason`.
+fn require_refusal(response: &AppendResponse, reason: &str) -> Result<(), Mismatch> {
+    if response.success {
+        return Err(Mismatch::new(format!("a refusal, because {reason}"), "a success"));
+    }
+    Ok(())
 }

@@ -1,0 +1,240 @@
+//! Decides which calls to one node a real cluster can cause, and generates long histories of such
+//! calls.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use ex27_protocol::{Position, Step, steps::*};
+use judge::{Violation, assuming};
+use proptest::{collection::vec, prelude::*, sample::select};
+
+use crate::judge::compare::{Aspect, agrees_on};
+use crate::judge::election_scripts::{ask_for_vote, grant, refuse};
+use crate::judge::{Case, PAST_U32};
+
+/// The size of the cluster in a generated history.
+const CLUSTER_SIZE: u16 = 5;
+
+/// The terms at which histories start: 0, or just below the limit of 8, 16 or 32 bits.
+const FIRST_TERMS: &[u64] = &[0, 0, 0, 254, 65_534, PAST_U32 - 2];
+
+/// The differences between a message's term and the node's. A repeated value is more frequent.
+const TERM_OFFSETS: &[i64] = &[-2, -1, -1, 0, 0, 0, 0, 0, 0, 0, 0, 1, 1, 2000];
+
+/// Another node in one term.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Peer {
+    id: u64,
+    term: u64,
+}
+
+/// The facts that the calls so far have established about the cluster.
+#[derive(Default)]
+struct Context {
+    cluster_size: usize,
+    /// The term of a correct node.
+    term: u64,
+    /// The terms in which the node has stood for election.
+    candidacies: BTreeSet<u64>,
+    /// The terms that another node is known to lead.
+    followed: BTreeSet<u64>,
+    /// Whether each peer that has answered has granted its vote.
+    votes: BTreeMap<Peer, bool>,
+    /// The last entry of each candidate.
+    logs: BTreeMap<Peer, Position>,
+}
+
+impl Context {
+    /// Returns whether a majority has voted for the node in `term`.
+    fn has_won(&self, term: u64) -> bool {
+        let mut supporters = 1;
+        for (voter, granted) in &self.votes {
+            if voter.term == term && *granted {
+                supporters += 1;
+            }
+        }
+        self.candidacies.contains(&term) && 2 * supporters > self.cluster_size
+    }
+
+    /// Returns whether `step` can happen next, and the statement determines the step's result.
+    fn allows(&self, step: &Step) -> bool {
+        match *step {
+            Step::new_node { size } => size > 0,
+            Step::start_election {} => !self.has_won(self.term),
+            Step::request_vote { from, term, last } => self.allows_request(Peer { id: from, term }, last),
+            Step::vote_response { from, term, granted } => self.allows_response(Peer { id: from, term }, granted),
+            Step::observe_leader { term } => term > 0 && !self.has_won(term),
+            Step::update_log { last } => is_possible_log(last) && last.term <= self.term,
+            _ => true,
+        }
+    }
+
+    /// Returns whether `candidate` can ask for a vote with a log that ends at `last`. In a term
+    /// whose leader is known, the statement leaves the answer open.
+    fn allows_request(&self, candidate: Peer, last: Position) -> bool {
+        let predates_candidacy = last.term < candidate.term;
+        let is_same_log = self.logs.get(&candidate).is_none_or(|earlier| *earlier == last);
+        let is_answer_open = candidate.term == self.term && self.followed.contains(&candidate.term);
+
+        candidate.id > 1 && is_possible_log(last) && predates_candidacy && is_same_log && !is_answer_open
+    }
+
+    /// Returns whether `voter` can send this answer. A voter never changes its answer in a term.
+    fn allows_response(&self, voter: Peer, granted: bool) -> bool {
+        let is_unasked_vote = granted && !self.candidacies.contains(&voter.term);
+        let is_same_answer = self.votes.get(&voter).is_none_or(|earlier| *earlier == granted);
+
+        voter.id > 1 && voter.term > 0 && !is_unasked_vote && is_same_answer
+    }
+
+    /// Records the facts that `step` establishes.
+    fn record(&mut self, step: &Step) {
+        match *step {
+            Step::new_node { size } => self.cluster_size = usize::from(size),
+            Step::start_election {} => {
+                self.term += 1;
+                self.candidacies.insert(self.term);
+            }
+            Step::request_vote { from, term, last } => {
+                self.term = self.term.max(term);
+                self.logs.insert(Peer { id: from, term }, last);
+            }
+            Step::vote_response { from, term, granted } => {
+                self.term = self.term.max(term);
+                self.votes.insert(Peer { id: from, term }, granted);
+            }
+            Step::observe_leader { term } => {
+                self.term = self.term.max(term);
+                self.followed.insert(term);
+            }
+            Step::observe_term { term } => self.term = self.term.max(term),
+            _ => {}
+        }
+    }
+
+    /// Returns whether the current term has a known leader, from which the log can get entries.
+    fn has_leader(&self) -> bool {
+        self.followed.contains(&self.term) || self.has_won(self.term)
+    }
+}
+
+/// Returns whether a log can end at `last`: only the empty log has index 0 or term 0.
+fn is_possible_log(last: Position) -> bool {
+    (last.index == 0) == (last.term == 0)
+}
+
+/// Returns whether a real cluster can cause these steps, and the statement determines their
+/// results.
+pub fn is_possible(steps: &[&Step]) -> bool {
+    let mut context = Context::default();
+    for step in steps {
+        if !context.allows(step) {
+            return false;
+        }
+        context.record(step);
+    }
+    true
+}
+
+/// Returns the property that a possible script agrees with the reference in all `aspects`.
+pub fn agrees_if_possible(aspects: &'static [Aspect]) -> impl Fn(&Case<'_>) -> Result<(), Violation> {
+    assuming(is_possible, agrees_on(aspects))
+}
+
+/// The kind of a call in a history.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub enum Kind {
+    Timeout,
+    Request,
+    Grant,
+    Refusal,
+    Term,
+    Leader,
+    LogChange,
+}
+
+/// The calls of the course text. A repeated kind is more frequent.
+pub const BASIC_CALLS: &[Kind] = {
+    use Kind::*;
+    &[
+        Timeout, Timeout, Request, Request, Request, Refusal, Grant, Grant, Grant, Grant,
+    ]
+};
+
+/// The calls that R19 adds.
+const ADDITIONAL_CALLS: &[Kind] = &[Kind::Term, Kind::Leader, Kind::Leader, Kind::LogChange, Kind::LogChange];
+
+/// Returns the calls of the course text and of R19.
+pub fn all_calls() -> Vec<Kind> {
+    [BASIC_CALLS, ADDITIONAL_CALLS].concat()
+}
+
+/// A call whose term is relative to the node's term.
+#[derive(Debug, Clone)]
+struct Call {
+    kind: Kind,
+    from: u64,
+    term_offset: i64,
+    /// The length of the log that the call mentions.
+    log_length: u64,
+    /// The number of terms by which a candidate's last entry precedes the candidacy.
+    log_age: u64,
+}
+
+impl Call {
+    /// Returns this call as a step for a node that is in `own_term`.
+    fn step(&self, own_term: u64) -> Step {
+        let term = own_term.saturating_add_signed(self.term_offset);
+        match self.kind {
+            Kind::Timeout => start_election(),
+            Kind::Request if self.log_length == 0 => ask_for_vote(self.from, term),
+            Kind::Request => {
+                let last = Position::new(self.log_length, term.saturating_sub(self.log_age));
+                request_vote(self.from, term, last)
+            }
+            Kind::Grant => grant(self.from, term),
+            Kind::Refusal => refuse(self.from, term),
+            Kind::Term => observe_term(term),
+            Kind::Leader => observe_leader(term),
+            Kind::LogChange => update_log(Position::new(self.log_length.max(1), term)),
+        }
+    }
+}
+
+/// Generates possible histories of calls of these `kinds`.
+pub fn histories(kinds: Vec<Kind>) -> impl Strategy<Value = Vec<Step>> {
+    let peer = 2..=u64::from(CLUSTER_SIZE);
+    let fields = (select(kinds), peer, select(TERM_OFFSETS), 0..4_u64, 1..4_u64);
+    let call = fields.prop_map(|(kind, from, term_offset, log_length, log_age)| Call {
+        kind,
+        from,
+        term_offset,
+        log_length,
+        log_age,
+    });
+
+    (select(FIRST_TERMS), vec(call, 10..60)).prop_map(|(first_term, calls)| history(first_term, &calls))
+}
+
+/// Returns a script that brings a new node to `first_term`, and then makes each of the `calls` that
+/// is possible. The role and the term are read after each call.
+fn history(first_term: u64, calls: &[Call]) -> Vec<Step> {
+    let mut script = vec![new_node(CLUSTER_SIZE)];
+    if first_term > 0 {
+        script.push(ask_for_vote(2, first_term));
+    }
+
+    let mut context = Context::default();
+    for step in &script {
+        context.record(step);
+    }
+
+    for call in calls {
+        let step = call.step(context.term);
+        let lacks_leader = call.kind == Kind::LogChange && !context.has_leader();
+        if context.allows(&step) && !lacks_leader {
+            context.record(&step);
+            script.extend([step, role(), current_term()]);
+        }
+    }
+    script
+}

@@ -1,0 +1,166 @@
+//! A model of one node in elections, built from the submission's responses. The model rejects only
+//! unsafe actions: a node may refuse any vote or lose any election.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use ex27_protocol::{Position, Response, Role, Step, VoteRequest};
+use judge::Violation;
+
+use crate::judge::{Case, Mismatch};
+
+/// The ID of the node under test.
+const OWN_ID: u64 = 1;
+
+/// The term, votes and log that the node has reported, and the votes that the node has received.
+#[derive(Default)]
+struct Model {
+    cluster_size: u64,
+    /// The highest term that the node has reported, voted in, or been told to observe.
+    term: u64,
+    /// The node's last entry.
+    log_end: Position,
+    /// The candidate for which the node has voted in each term.
+    votes: BTreeMap<u64, u64>,
+    /// The term of the node's latest candidacy.
+    candidacy_term: u64,
+    /// The members that have voted for the node in that term.
+    supporters: BTreeSet<u64>,
+}
+
+/// Checks that the node votes at most once per term and only for an up-to-date log, never returns
+/// to an earlier term, and leads only with a majority.
+pub fn election_is_safe(case: &Case<'_>) -> Result<(), Violation> {
+    let mut model = None;
+    for (at, step, response) in case.steps() {
+        if let Step::new_node { size } = step {
+            model = Some(Model {
+                cluster_size: u64::from(*size),
+                ..Model::default()
+            });
+        }
+
+        if let Some(model) = &mut model
+            && let Err(mismatch) = model.record(step, response)
+        {
+            return Err(mismatch.into_violation(at, broken_rule(step)));
+        }
+    }
+    Ok(())
+}
+
+/// Returns the rule that an unsafe response to `step` breaks.
+fn broken_rule(step: &Step) -> &'static str {
+    match step {
+        Step::start_election {} => "R2: a candidate stands in a new term, with its own ID and last entry.",
+        Step::request_vote { .. } => "R3: a node votes once per term, in its current term, for an up-to-date log.",
+        Step::vote_response { .. } | Step::role {} => "R4: a node leads only with a majority in its current term.",
+        _ => "R5: a node adopts a higher term, and never returns to a lower one.",
+    }
+}
+
+/// Returns whether a log that ends at `left` is less up to date than a log that ends at `right`.
+fn is_behind(left: Position, right: Position) -> bool {
+    left.term < right.term || (left.term == right.term && left.index < right.index)
+}
+
+impl Model {
+    /// Records a step, and fails if the response is unsafe.
+    fn record(&mut self, step: &Step, response: &Response) -> Result<(), Mismatch> {
+        match (step, response) {
+            (Step::update_log { last }, _) => self.log_end = *last,
+            (Step::observe_leader { term }, Response::observe_leader(true)) => {
+                self.enter_term(*term, "it accepts a leader of")?;
+            }
+            (Step::observe_leader { term } | Step::observe_term { term }, _) => self.term = self.term.max(*term),
+            (_, Response::current_term(term)) => self.enter_term(*term, "it is in")?,
+            (_, Response::start_election(request)) => self.record_candidacy(request)?,
+            (&Step::request_vote { from, term, last }, Response::request_vote(vote)) if vote.granted => {
+                self.record_granted_request(from, term, last)?;
+            }
+            (&Step::vote_response { from, term, granted }, Response::vote_response(has_won)) => {
+                let is_member = (1..=self.cluster_size).contains(&from);
+                if granted && is_member && term == self.candidacy_term {
+                    self.supporters.insert(from);
+                }
+                if *has_won {
+                    self.check_majority()?;
+                }
+            }
+            (_, Response::role(Role::Leader)) => self.check_majority()?,
+            _ => {}
+        }
+        Ok(())
+    }
+
+    /// Records that the node stands for election. Fails if the request has another ID than the
+    /// node's, or overstates the node's log.
+    fn record_candidacy(&mut self, request: &VoteRequest) -> Result<(), Mismatch> {
+        self.record_vote(request.term, OWN_ID)?;
+
+        let overstates_log = is_behind(self.log_end, request.last);
+        if request.candidate != OWN_ID || overstates_log {
+            let Position { index, term } = self.log_end;
+            let expected = format!("a request of node 1, whose log ends at index {index} in term {term}");
+            return Err(Mismatch::new(expected, format!("{request:?}")));
+        }
+
+        if self.candidacy_term != request.term {
+            self.candidacy_term = request.term;
+            self.supporters = BTreeSet::from([OWN_ID]);
+        }
+        Ok(())
+    }
+
+    /// Records a vote for `candidate`, whose log ends at `last`. Fails if that log is behind the
+    /// node's. A repeated vote is safe even if the node's log has changed since.
+    fn record_granted_request(&mut self, candidate: u64, term: u64, last: Position) -> Result<(), Mismatch> {
+        let is_repeated = self.votes.get(&term) == Some(&candidate);
+        if !is_repeated && is_behind(last, self.log_end) {
+            let expected = "a refusal, because the candidate's log is less up to date";
+            return Err(Mismatch::new(expected, "the vote is granted"));
+        }
+        self.record_vote(term, candidate)
+    }
+
+    /// Records a vote. Fails if `term` is stale, or another candidate has the vote of that term.
+    fn record_vote(&mut self, term: u64, candidate: u64) -> Result<(), Mismatch> {
+        self.enter_term(term, "it votes in")?;
+
+        let first_candidate = *self.votes.entry(term).or_insert(candidate);
+        if first_candidate != candidate {
+            let actual = format!("votes for nodes {first_candidate} and {candidate} in term {term}");
+            return Err(Mismatch::new("at most one vote per term", actual));
+        }
+        Ok(())
+    }
+
+    /// Records that the node acts in `term`. Fails, with `action` in the message, if the node has
+    /// already reached a later term.
+    fn enter_term(&mut self, term: u64, action: &str) -> Result<(), Mismatch> {
+        if term < self.term {
+            let expected = format!(
+                "a node that has reached term {} never acts in an earlier one",
+                self.term
+            );
+            return Err(Mismatch::new(expected, format!("{action} term {term}")));
+        }
+        self.term = term;
+        Ok(())
+    }
+
+    /// Fails unless a majority has voted for the node in the current term.
+    fn check_majority(&self) -> Result<(), Mismatch> {
+        let is_current = self.candidacy_term == self.term;
+        let votes = if is_current { self.supporters.len() as u64 } else { 0 };
+
+        if 2 * votes <= self.cluster_size {
+            let expected = "a leader has the votes of a majority in the current term";
+            let actual = format!(
+                "it leads with {votes} of {} votes in term {}",
+                self.cluster_size, self.term
+            );
+            return Err(Mismatch::new(expected, actual));
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,208 @@
+//! Generated and fixed scripts of membership changes.
+
+use ex27_protocol::{Change, Step, steps::*};
+use proptest::sample::{select, subsequence};
+use proptest::{collection::vec, prelude::*};
+
+use crate::judge::PAST_U32;
+
+/// Server IDs, some of which collide when truncated.
+const SERVERS: &[u64] = &[1, 2, 3, 4, 65, 257, PAST_U32 + 1, u64::MAX];
+
+/// Returns the valid change for `server`: a member is removed, and another server is added.
+fn toggle(servers: &[u64], server: u64) -> Change {
+    if servers.contains(&server) {
+        Change::Remove(server)
+    } else {
+        Change::Add(server)
+    }
+}
+
+/// Returns the configuration after `change`, or `None` if the change adds a member or removes a
+/// non-member. The statement says that such a change does not occur.
+pub fn after_change(servers: &[u64], change: Change) -> Option<Vec<u64>> {
+    let mut next = servers.to_vec();
+    match change {
+        Change::Add(server) if !servers.contains(&server) => next.push(server),
+        Change::Remove(server) if servers.contains(&server) => next.retain(|other| *other != server),
+        _ => return None,
+    }
+    Some(next)
+}
+
+/// The configurations of a membership manager.
+#[derive(Default)]
+pub struct Configurations {
+    pub current: Vec<u64>,
+    /// The next configuration, during a change.
+    pub next: Option<Vec<u64>>,
+}
+
+impl Configurations {
+    pub fn new(servers: &[u64]) -> Self {
+        Self {
+            current: servers.to_vec(),
+            next: None,
+        }
+    }
+
+    /// Completes the change in progress, if there is one.
+    pub fn commit(&mut self) {
+        if let Some(next) = self.next.take() {
+            self.current = next;
+        }
+    }
+
+    /// Starts `change` unless another change is in progress. Returns `false`, and does nothing, if
+    /// the change does not occur or would leave no server.
+    fn try_start(&mut self, change: Change) -> bool {
+        match after_change(&self.current, change) {
+            Some(next) if !next.is_empty() => {
+                self.next.get_or_insert(next);
+                true
+            }
+            _ => false,
+        }
+    }
+}
+
+/// Returns whether a script adds only non-members, and removes only members but never the last.
+pub fn has_valid_changes(steps: &[&Step]) -> bool {
+    let mut configurations = Configurations::default();
+    for step in steps {
+        match step {
+            Step::new_members { servers } if servers.is_empty() => return false,
+            Step::new_members { servers } => configurations = Configurations::new(servers),
+            Step::start_change { change } => {
+                let is_valid = configurations.try_start(*change);
+                if !is_valid {
+                    return false;
+                }
+            }
+            Step::commit_change {} => configurations.commit(),
+            _ => {}
+        }
+    }
+    true
+}
+
+/// A call in a generated script.
+#[derive(Debug, Clone)]
+enum Event {
+    /// Tries to add or to remove this server.
+    Toggle(u64),
+    Commit,
+}
+
+/// Generates valid changes and commits, each followed by `queries` about the current servers.
+pub fn changes(queries: fn(&[u64]) -> Vec<Step>) -> impl Strategy<Value = Vec<Step>> {
+    let event = prop_oneof![3 => select(SERVERS).prop_map(Event::Toggle), 2 => Just(Event::Commit)];
+
+    (subsequence(SERVERS, 1..8), vec(event, 1..16)).prop_map(move |(servers, events)| {
+        let mut configurations = Configurations::new(&servers);
+        let mut script = vec![new_members(servers)];
+
+        for event in events {
+            match event {
+                Event::Toggle(server) => {
+                    let change = toggle(&configurations.current, server);
+                    if configurations.try_start(change) {
+                        script.push(start_change(change));
+                    }
+                }
+                Event::Commit => {
+                    configurations.commit();
+                    script.push(commit_change());
+                }
+            }
+            script.extend(queries(&configurations.current));
+        }
+        script
+    })
+}
+
+/// Asks about sets just below and above a majority of `servers`, with and without non-members.
+pub fn quorums_near_a_majority(servers: &[u64]) -> Vec<Step> {
+    let mut non_members = SERVERS.to_vec();
+    non_members.retain(|server| !servers.contains(server));
+
+    let half = servers.len() / 2;
+    let mut queries = Vec::new();
+    for members in [&servers[..half], &servers[..=half], &servers[half..]] {
+        queries.push(has_quorum(members.to_vec()));
+        queries.push(has_quorum([members, &non_members].concat()));
+    }
+    queries
+}
+
+/// Returns all subsets of the servers 1 to `count`, starting with the empty set.
+fn subsets(count: u64) -> Vec<Vec<u64>> {
+    let mut subsets = vec![Vec::new()];
+    for server in 1..=count {
+        for mut subset in subsets.clone() {
+            subset.push(server);
+            subsets.push(subset);
+        }
+    }
+    subsets
+}
+
+/// Returns scripts that ask about every set of servers, in every cluster of up to four servers,
+/// without a change and during every change.
+pub fn all_small_quorums() -> Vec<Vec<Step>> {
+    const LARGEST_CLUSTER: u64 = 4;
+
+    let queries: Vec<Step> = subsets(LARGEST_CLUSTER + 1).into_iter().map(has_quorum).collect();
+
+    let mut scripts = Vec::new();
+    for servers in subsets(LARGEST_CLUSTER).into_iter().skip(1) {
+        scripts.push([vec![new_members(servers.clone())], queries.clone()].concat());
+
+        for server in 1..=LARGEST_CLUSTER + 1 {
+            let is_only_server = servers == [server];
+            if !is_only_server {
+                let start = vec![new_members(servers.clone()), start_change(toggle(&servers, server))];
+                scripts.push([start, queries.clone()].concat());
+            }
+        }
+    }
+    scripts
+}
+
+/// Returns scripts with more servers than a set of 64 bits holds, and with a majority that 8 bits
+/// cannot count.
+pub fn server_count_overflows() -> Vec<Vec<Step>> {
+    let mut scripts = Vec::new();
+    for size in [70, 601] {
+        let servers: Vec<u64> = (1..=size).collect();
+
+        let mut script = vec![new_members(servers.clone()), start_change(Change::Add(size + 1))];
+        script.extend(quorums_near_a_majority(&servers));
+        scripts.push(script);
+    }
+    scripts
+}
+
+/// Returns a script that tries to remove the only server, before and after a new server replaces
+/// that server. Each call is followed by `queries`.
+pub fn last_server_is_removed(queries: &[Step]) -> Vec<Step> {
+    let mut calls = vec![new_members(vec![1])];
+    for server in 1..=2 {
+        let removal = start_change(Change::Remove(server));
+        let addition = start_change(Change::Add(server + 1));
+
+        // A refused removal must neither be committed nor block the addition.
+        calls.extend([removal.clone(), commit_change()]);
+        calls.extend([removal.clone(), addition, commit_change()]);
+
+        // With two servers, the removal is valid.
+        calls.extend([removal, commit_change()]);
+    }
+
+    let mut script = Vec::new();
+    for call in calls {
+        script.push(call);
+        script.extend_from_slice(queries);
+    }
+    script
+}

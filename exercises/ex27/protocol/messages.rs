@@ -1,0 +1,144 @@
+//! Entries, requests and responses, as plain data.
+
+use std::fmt;
+
+use serde::{Deserialize, Serialize};
+
+/// The term of forged requests, which is above the terms of every history.
+const FORGED_TERM: u64 = 9;
+/// The commit index of forged requests, which is past the end of every short log.
+const FORGED_COMMIT: u64 = 99;
+
+/// The index and the term of a log entry.
+#[derive(Debug, Default, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Position {
+    /// The index.
+    pub index: u64,
+    /// The term.
+    pub term: u64,
+}
+
+impl Position {
+    /// The position before the first entry.
+    pub const START: Self = Self { index: 0, term: 0 };
+
+    /// Returns the position with this index and term.
+    pub const fn new(index: u64, term: u64) -> Self {
+        Self { index, term }
+    }
+}
+
+/// A log entry, or the last index, last term and data of a snapshot.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct Entry {
+    /// The index.
+    pub index: u64,
+    /// The term.
+    pub term: u64,
+    /// The byte that the command repeats; 0 if the command is empty or its bytes differ.
+    pub value: u8,
+    /// The length of the command in bytes.
+    pub len: u32,
+}
+
+impl Entry {
+    /// Returns the entry at `position` whose command is `len` times the byte `value`.
+    pub fn new(position: Position, value: u8, len: u32) -> Self {
+        Self {
+            index: position.index,
+            term: position.term,
+            value: if len == 0 { 0 } else { value },
+            len,
+        }
+    }
+
+    /// Returns an entry with a command of one byte: in a short log, the term is the command's tens
+    /// digit and the index its units digit.
+    pub fn numbered(index: u64, term: u64) -> Self {
+        let value = index.wrapping_add(10 * term) as u8;
+        Self::new(Position { index, term }, value, 1)
+    }
+
+    /// Returns the entry's index and term.
+    pub fn position(&self) -> Position {
+        Position::new(self.index, self.term)
+    }
+}
+
+impl fmt::Debug for Entry {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}:t{}=", self.index, self.term)?;
+        match self.len {
+            0 => write!(f, "[]"),
+            1 => write!(f, "{}", self.value),
+            len => write!(f, "[{}; {len}]", self.value),
+        }
+    }
+}
+
+/// A `RequestVote`.
+#[derive(Debug, Default, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct VoteRequest {
+    /// The term.
+    pub term: u64,
+    /// The ID of the candidate.
+    pub candidate: u64,
+    /// The last entry of the candidate's log.
+    pub last: Position,
+}
+
+/// A `RequestVoteResponse`.
+#[derive(Debug, Default, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct VoteResponse {
+    /// The voter's term.
+    pub term: u64,
+    /// Whether the vote was given.
+    pub granted: bool,
+}
+
+/// An `AppendEntries` request.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct AppendRequest {
+    /// The leader's term.
+    pub term: u64,
+    /// The entry before the new entries.
+    pub prev: Position,
+    /// The entries.
+    pub entries: Vec<Entry>,
+    /// The leader's commit index.
+    pub commit: u64,
+}
+
+impl AppendRequest {
+    /// Creates a request of a high term, whose entries have arbitrary `indices`. The request asks
+    /// to commit everything.
+    pub fn forged(prev: Position, indices: &[u64]) -> Self {
+        let forged_entry = |index: &u64| Entry::numbered(*index, FORGED_TERM);
+        Self {
+            term: FORGED_TERM,
+            prev,
+            entries: indices.iter().map(forged_entry).collect(),
+            commit: FORGED_COMMIT,
+        }
+    }
+}
+
+/// An `AppendEntriesResponse`.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct AppendResponse {
+    /// The term.
+    pub term: u64,
+    /// Whether the log matched.
+    pub success: bool,
+    /// The last index that matched, or the index to retry.
+    pub match_index: Option<u64>,
+}
+
+/// A `ConfigChange`.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Change {
+    /// Adds a server.
+    Add(u64),
+    /// Removes a server.
+    Remove(u64),
+}
