@@ -10,7 +10,10 @@ use ex23::{
     DynamicPartitionScheme, FixedPartitionScheme, GlobalSecondaryIndex, HotSpotDetector, LocalSecondaryIndex,
     PartitionRouter, ScatterGather,
 };
-use ex23_protocol::{Columns, Keys, Move, Partitioning, PlanStrategy, Ranges, ascending, node, ratio};
+use ex23_protocol::{
+    ColumnGroup, Entry, Keys, Move, Partitioning, PlanStrategy, Ranges, RowPlacement, Thresholds, node, range_count,
+    ratio,
+};
 use runner::collections::VecSet;
 use runner::sorting::sort;
 use std::collections::BTreeMap;
@@ -24,9 +27,6 @@ impl std::hash::Hash for IndexKey {
         state.write_u32(self.0 / 2);
     }
 }
-
-/// An entry of an index: partition, key, value.
-type Entry = (u32, u32, u32);
 
 /// The objects under test. Those with parameters need a setup step, so that counterexamples show
 /// the configuration.
@@ -44,38 +44,42 @@ pub struct Driver {
     in_global: VecSet<Entry>,
 }
 
-fn sorted<T: Ord>(things: impl IntoIterator<Item = T>) -> Vec<T> {
-    let mut things: Vec<T> = things.into_iter().collect();
-    sort(&mut things);
-    things
+fn sorted<T: Ord>(items: impl IntoIterator<Item = T>) -> Vec<T> {
+    let mut items: Vec<T> = items.into_iter().collect();
+    sort(&mut items);
+    items
 }
 
 impl Partitioning for Driver {
-    fn rows(&mut self, boundaries: Vec<i64>, keys: Vec<i64>) -> [Vec<(i64, u32)>; 2] {
-        tables::rows(&boundaries, &keys)
+    fn rows(&mut self, boundaries: Vec<i64>, keys: Vec<i64>) -> RowPlacement {
+        let partitioner = partitioning::by_range(&boundaries, range_count(&boundaries));
+        tables::split_rows(&partitioner, &keys)
     }
 
-    fn hashed_rows(&mut self, partitions: u32, count: u16) -> [Vec<(i64, u32)>; 2] {
-        tables::hashed_rows(partitions, count)
+    fn hashed_rows(&mut self, partitions: u32, count: u16) -> RowPlacement {
+        let keys: Vec<i64> = (0..count.into()).collect();
+        tables::split_rows(&partitioning::by_hash(partitions), &keys)
     }
 
-    fn columns(&mut self, columns: u8, rows: u16, groups: Vec<Vec<u8>>) -> Vec<Columns> {
-        tables::columns(columns, rows, &groups)
+    fn ring_rows(&mut self, partitions: u32, virtual_nodes: u16, count: u16) -> RowPlacement {
+        let keys: Vec<i64> = (0..count.into()).collect();
+        tables::split_rows(&partitioning::on_a_ring(partitions, virtual_nodes), &keys)
+    }
+
+    fn split_columns(&mut self, groups: Vec<Vec<String>>, ungrouped: Vec<String>, rows: u16) -> Vec<ColumnGroup> {
+        tables::split_columns(&groups, &ungrouped, rows)
     }
 
     fn range(&mut self, boundaries: Vec<i64>, key: i64) -> u32 {
-        let partitions = ascending(&boundaries).len() as u32 + 1;
+        let partitions = range_count(&boundaries);
         self.range_of(boundaries, partitions, key)
     }
 
     fn range_of(&mut self, boundaries: Vec<i64>, partitions: u32, key: i64) -> u32 {
-        partitioning::place(
-            &partitioning::by_range(&boundaries, partitions),
-            key.to_be_bytes().to_vec(),
-        )
+        partitioning::place_number(&partitioning::by_range(&boundaries, partitions), key)
     }
 
-    fn side(&mut self, boundary: i64, key: Vec<u8>) -> u32 {
+    fn range_of_bytes(&mut self, boundary: i64, key: Vec<u8>) -> u32 {
         partitioning::place(&partitioning::by_range(&[boundary], 2), key)
     }
 
@@ -89,20 +93,17 @@ impl Partitioning for Driver {
 
     fn hashed(&mut self, partitions: u32, keys: Keys, count: u16) -> BTreeMap<u32, u16> {
         let partitioner = partitioning::by_hash(partitions);
+
         let mut counts = BTreeMap::new();
-        for number in 0..count {
-            *counts
-                .entry(partitioning::place(&partitioner, keys.key(number)))
-                .or_default() += 1;
+        for partition in partitioning::place_all(&partitioner, keys, count) {
+            *counts.entry(partition).or_default() += 1;
         }
         counts
     }
 
     fn ring_partitions(&mut self, partitions: u32, virtual_nodes: u16, keys: Keys, count: u16) -> Vec<u32> {
         let partitioner = partitioning::on_a_ring(partitions, virtual_nodes);
-        (0..count)
-            .map(|number| partitioning::place(&partitioner, keys.key(number)))
-            .collect()
+        partitioning::place_all(&partitioner, keys, count)
     }
 
     fn detector(&mut self, sixteenths: u32) {
@@ -131,9 +132,9 @@ impl Partitioning for Driver {
         self.fixed = Some(FixedPartitionScheme::new(partitions));
     }
 
-    fn assign(&mut self, partition: u32, n: u32) {
+    fn assign(&mut self, partition: u32, node_number: u32) {
         if let Some(scheme) = &mut self.fixed {
-            FixedPartitionScheme::assign_partition(scheme, partition, node(n));
+            FixedPartitionScheme::assign_partition(scheme, partition, node(node_number));
         }
     }
 
@@ -141,8 +142,9 @@ impl Partitioning for Driver {
         FixedPartitionScheme::get_node(self.fixed.as_mut()?, partition).cloned()
     }
 
-    fn dynamic(&mut self, split: u64, merge: u64) -> Ranges {
-        ranges::parts(self.dynamic.insert(ranges::scheme(split, merge)), 0)
+    fn dynamic(&mut self, thresholds: Thresholds) -> Ranges {
+        let scheme = self.dynamic.insert(ranges::new_scheme(thresholds));
+        ranges::snapshot(scheme, 0)
     }
 
     fn resize(&mut self, key: i64, size: u64) -> Ranges {
@@ -158,10 +160,10 @@ impl Partitioning for Driver {
     }
 
     fn split_repeatedly(&mut self, key: i64, times: u8) -> Ranges {
-        self.dynamic
-            .as_mut()
-            .map(|scheme| ranges::split_repeatedly(scheme, key, times))
-            .unwrap_or_default()
+        let Some(scheme) = &mut self.dynamic else {
+            return Ranges::default();
+        };
+        ranges::split_repeatedly(scheme, key, times)
     }
 
     fn locate_edges(&mut self) -> (Vec<(i64, u32)>, Ranges) {
@@ -178,25 +180,31 @@ impl Partitioning for Driver {
         scheme.map(|scheme| ranges::locate(scheme, key)).unwrap_or_default()
     }
 
-    fn plan(&mut self, aim: PlanStrategy, current: Vec<u32>, to: Vec<u32>) -> Vec<Move> {
-        rebalancing::plan(aim, &current, &to)
+    fn plan(&mut self, strategy: PlanStrategy, current: Vec<u32>, nodes: Vec<u32>) -> Vec<Move> {
+        rebalancing::plan(&rebalancing::with_strategy(strategy), &current, &nodes)
     }
 
-    fn plan_by_capacity(&mut self, capacities: Vec<u32>, current: Vec<u32>, to: Vec<u32>) -> Vec<Move> {
-        rebalancing::by_capacity(&capacities, &current, &to)
+    fn plan_by_capacity(&mut self, capacities: Vec<u32>, current: Vec<u32>, nodes: Vec<u32>) -> Vec<Move> {
+        rebalancing::plan(&rebalancing::with_capacities(&capacities), &current, &nodes)
     }
 
     fn plan_at_random(&mut self, partitions: u16, nodes: u32) -> Vec<Move> {
-        rebalancing::at_random(partitions, nodes)
+        let all_on_node_0 = vec![0; partitions.into()];
+        let nodes: Vec<u32> = (0..nodes).collect();
+        rebalancing::plan(
+            &rebalancing::with_strategy(PlanStrategy::Random),
+            &all_on_node_0,
+            &nodes,
+        )
     }
 
     fn router(&mut self, boundaries: Vec<i64>) {
         self.router = Some(partitioning::router(&boundaries));
     }
 
-    fn routing(&mut self, partition: u32, n: u32) {
+    fn routing(&mut self, partition: u32, node_number: u32) {
         if let Some(router) = &mut self.router {
-            PartitionRouter::update_routing(router, partition, node(n));
+            PartitionRouter::update_routing(router, partition, node(node_number));
         }
     }
 
@@ -211,46 +219,46 @@ impl Partitioning for Driver {
         sorted(PartitionRouter::all_nodes(router).into_iter().cloned())
     }
 
-    fn local_add(&mut self, partition: u32, key: u32, value: u32) {
-        if self.in_local.insert((partition, key, value)) {
-            LocalSecondaryIndex::index(self.local(), partition, IndexKey(key), value);
+    fn local_add(&mut self, entry: Entry) {
+        let is_new = self.in_local.insert(entry);
+        if is_new {
+            LocalSecondaryIndex::index(self.local(), entry.partition, IndexKey(entry.key), entry.value);
         }
     }
 
-    fn local_remove(&mut self, partition: u32, key: u32, value: u32) -> bool {
-        self.in_local.remove(&(partition, key, value));
-        LocalSecondaryIndex::remove(self.local(), partition, &IndexKey(key), &value)
+    fn local_remove(&mut self, entry: Entry) -> bool {
+        self.in_local.remove(&entry);
+        LocalSecondaryIndex::remove(self.local(), entry.partition, &IndexKey(entry.key), &entry.value)
     }
 
     fn local_query(&mut self, key: u32) -> Vec<u32> {
-        sorted(
-            LocalSecondaryIndex::query(self.local(), &IndexKey(key))
-                .into_iter()
-                .copied(),
-        )
+        let values = LocalSecondaryIndex::query(self.local(), &IndexKey(key));
+        sorted(values.into_iter().copied())
     }
 
-    fn local_part(&mut self, partition: u32, key: u32) -> Vec<u32> {
+    fn local_query_partition(&mut self, partition: u32, key: u32) -> Vec<u32> {
         let entries = LocalSecondaryIndex::query_partition(self.local(), partition, &IndexKey(key));
         sorted(entries.into_iter().copied())
     }
 
-    fn global_add(&mut self, partition: u32, key: u32, value: u32) {
-        if self.in_global.insert((partition, key, value)) {
-            GlobalSecondaryIndex::index(self.global(), partition, IndexKey(key), value);
+    fn global_add(&mut self, entry: Entry) {
+        let is_new = self.in_global.insert(entry);
+        if is_new {
+            GlobalSecondaryIndex::index(self.global(), entry.partition, IndexKey(entry.key), entry.value);
         }
     }
 
     fn index_values(&mut self, count: u32, partitions: u32, keys: u32) {
         for value in 0..count {
-            self.local_add(value % partitions, value % keys, value);
-            self.global_add(value % partitions, value % keys, value);
+            let entry = Entry::spread(value, partitions, keys);
+            self.local_add(entry);
+            self.global_add(entry);
         }
     }
 
-    fn global_remove(&mut self, partition: u32, key: u32, value: u32) -> bool {
-        self.in_global.remove(&(partition, key, value));
-        GlobalSecondaryIndex::remove(self.global(), partition, &IndexKey(key), &value)
+    fn global_remove(&mut self, entry: Entry) -> bool {
+        self.in_global.remove(&entry);
+        GlobalSecondaryIndex::remove(self.global(), entry.partition, &IndexKey(entry.key), &entry.value)
     }
 
     fn global_query(&mut self, key: u32) -> Vec<(u32, u32)> {
@@ -260,15 +268,18 @@ impl Partitioning for Driver {
     }
 
     fn scatter(&mut self, partitions: Vec<u32>, ranks: Vec<u32>) -> Option<u32> {
-        scatter_gather::scatter(self.gathering(), &partitions, &ranks)
+        scatter_gather::scatter(self.scatter_gather(), &partitions, &ranks)
     }
 
     fn gather(&mut self) -> Vec<u32> {
-        self.gathering();
-        self.scatter.take().map(ScatterGather::gather).unwrap_or_default()
+        match self.scatter.take() {
+            Some(scatter) => ScatterGather::gather(scatter),
+            None => ScatterGather::gather(ScatterGather::new()),
+        }
     }
 }
 
+/// The objects without parameters, each of which is created on first use.
 impl Driver {
     fn local(&mut self) -> &mut LocalSecondaryIndex<IndexKey, u32> {
         self.local.get_or_insert_with(LocalSecondaryIndex::new)
@@ -278,7 +289,7 @@ impl Driver {
         self.global.get_or_insert_with(GlobalSecondaryIndex::new)
     }
 
-    fn gathering(&mut self) -> &mut ScatterGather<u32> {
+    fn scatter_gather(&mut self) -> &mut ScatterGather<u32> {
         self.scatter.get_or_insert_with(ScatterGather::new)
     }
 }

@@ -2,7 +2,7 @@
 //! scatter-gather.
 //!
 //! Arguments are normalised to avoid unspecified input: boundaries are sorted, and duplicate nodes,
-//! partitions and index entries are dropped.
+//! partitions, columns and index entries are dropped.
 
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -24,18 +24,28 @@ pub enum Keys {
 }
 
 impl Keys {
-    /// Returns the key with this index.
+    /// Returns the key of this family that has the given `number`.
     pub fn key(self, number: u16) -> Vec<u8> {
         match self {
             Self::Spaced(step) => (step * i64::from(number)).to_be_bytes().to_vec(),
-            Self::TwoBytes(zero, one) => (0..16)
-                .map(|bit| if (number >> bit) & 1 == 0 { zero } else { one })
-                .collect(),
-            Self::LongPrefix => [&[b'x'; 1028][..], &number.to_be_bytes()].concat(),
             Self::Names => format!("user-{number}").into_bytes(),
             Self::LongUrls => {
-                let (path, query) = ("catalog/".repeat(32), "&lang=fr".repeat(8));
+                let path = "catalog/".repeat(32);
+                let query = "&lang=fr".repeat(8);
                 format!("https://example.org/{path}?item={number}{query}").into_bytes()
+            }
+            Self::TwoBytes(byte_for_zero, byte_for_one) => {
+                let mut key = Vec::new();
+                for bit in 0..u16::BITS {
+                    let is_set = (number >> bit) & 1 == 1;
+                    key.push(if is_set { byte_for_one } else { byte_for_zero });
+                }
+                key
+            }
+            Self::LongPrefix => {
+                let mut key = vec![b'x'; 1028];
+                key.extend(number.to_be_bytes());
+                key
             }
         }
     }
@@ -52,11 +62,59 @@ pub enum PlanStrategy {
     Random,
 }
 
-/// A partition, the node that it leaves, the one that it goes to.
-pub type Move = (u32, String, String);
+/// One move of a plan.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Move {
+    /// The ID of the partition.
+    pub partition: u32,
+    /// The node that the partition leaves.
+    pub from: String,
+    /// The node that the partition goes to.
+    pub to: String,
+}
 
-/// A vertical partition: its number, its columns, their values.
-pub type Columns = (u32, Vec<String>, BTreeMap<String, Vec<String>>);
+/// A `VerticalPartition`.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct ColumnGroup {
+    /// `partition_id`.
+    pub id: u32,
+    /// `columns`, sorted.
+    pub columns: Vec<String>,
+    /// `data`.
+    pub data: BTreeMap<String, Vec<String>>,
+}
+
+/// The key and the partition of each row of a table, sorted.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RowPlacement {
+    /// According to `HorizontalPartition::split`.
+    pub by_split: Vec<(i64, u32)>,
+    /// According to `partition_for_key`.
+    pub by_partitioner: Vec<(i64, u32)>,
+}
+
+/// An entry of a secondary index.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Entry {
+    /// The partition that holds the entry.
+    pub partition: u32,
+    /// The indexed key.
+    pub key: u32,
+    /// The value that a query of the key returns.
+    pub value: u32,
+}
+
+impl Entry {
+    /// Returns the entry with this `value` in a table that is spread over a number of `partitions`
+    /// and of `keys`.
+    pub fn spread(value: u32, partitions: u32, keys: u32) -> Self {
+        Self {
+            partition: value % partitions,
+            key: value % keys,
+            value,
+        }
+    }
+}
 
 /// A range of a dynamic scheme.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -86,24 +144,36 @@ pub fn named(key: i64) -> String {
 impl fmt::Debug for RangePartition {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { id, size, node, .. } = self;
-        write!(
-            f,
-            "#{id} ({} to {}, size {size}, {node})",
-            named(self.start),
-            named(self.end)
-        )
+        let start = named(self.start);
+        let end = named(self.end);
+        write!(f, "#{id} ({start} to {end}, size {size}, {node})")
     }
 }
 
-/// The split and merge thresholds of most scripts.
-pub const THRESHOLDS: (u64, u64) = (10, 4);
-
-/// The thresholds of a scheme: an empty partition never splits.
-pub fn thresholds(split: u64, merge: u64) -> (u64, u64) {
-    (split.max(1), merge)
+/// The thresholds of a dynamic scheme.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Thresholds {
+    /// The size from which a partition splits.
+    pub split: u64,
+    /// The size below which a partition merges.
+    pub merge: u64,
 }
 
-/// The ratio of a detector.
+impl Thresholds {
+    /// Returns these thresholds, changed if necessary so that an empty partition does not split.
+    pub fn normalised(self) -> Self {
+        Self {
+            split: self.split.max(1),
+            ..self
+        }
+    }
+}
+
+/// The size that the step `split_repeatedly` gives to a partition.
+pub const OVERSIZED: u64 = 20;
+
+/// Returns the `threshold_ratio` of a detector. Steps give it in sixteenths, which `f64` holds
+/// exactly.
 pub fn ratio(sixteenths: u32) -> f64 {
     f64::from(sixteenths) / 16.0
 }
@@ -127,26 +197,63 @@ pub struct Ranges {
 
 impl fmt::Debug for Ranges {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let first = self
-            .all
-            .partition_point(|part| part.start <= self.key)
-            .saturating_sub(2)
-            .min(self.all.len().saturating_sub(3));
-        f.debug_list().entries(self.all.iter().skip(first).take(3)).finish()?;
-        if self.all.len() > 3 {
-            write!(f, " and {} more", self.all.len() - 3)?;
+        const SHOWN: usize = 3;
+
+        let following = self.all.partition_point(|range| range.start <= self.key);
+        let left_neighbour = following.saturating_sub(2);
+        let hidden = self.all.len().saturating_sub(SHOWN);
+        let first_shown = left_neighbour.min(hidden);
+
+        f.debug_list()
+            .entries(self.all.iter().skip(first_shown).take(SHOWN))
+            .finish()?;
+        if hidden > 0 {
+            write!(f, " and {hidden} more")?;
         }
         Ok(())
     }
 }
 
-/// The name of a node.
-pub fn node(n: u32) -> String {
-    if n == UPPER_CASE_NODE {
+/// Returns the name of the node with this `number`, such as `n3`.
+pub fn node(number: u32) -> String {
+    if number == UPPER_CASE_NODE {
         "N1".into()
     } else {
-        format!("n{n}")
+        format!("n{number}")
     }
+}
+
+/// Returns the names of the nodes with these `numbers`, without duplicates.
+pub fn node_names(numbers: &[u32]) -> Vec<String> {
+    distinct(numbers).into_iter().map(node).collect()
+}
+
+/// Returns each partition of a plan with its node. `current[i]` is the node of `partition_id(i)`.
+pub fn placement(current: &[u32]) -> Vec<(u32, String)> {
+    let mut placement = Vec::new();
+    for (index, &number) in (0..).zip(current) {
+        placement.push((partition_id(index), node(number)));
+    }
+    placement
+}
+
+/// Returns the table for `with_capacities`, in which node `i` has `capacities[i]`. Nodes with the
+/// default capacity of 1 are left out.
+pub fn capacity_table(capacities: &[u32]) -> Vec<(String, u32)> {
+    let mut table = Vec::new();
+    for (number, &capacity) in (0..).zip(capacities) {
+        if capacity != 1 {
+            table.push((node(number), capacity));
+        }
+    }
+    table
+}
+
+/// Returns the columns of a table: those in `groups` and the `ungrouped` ones, each once.
+pub fn table_columns(groups: &[Vec<String>], ungrouped: &[String]) -> Vec<String> {
+    let mut columns = groups.concat();
+    columns.extend_from_slice(ungrouped);
+    distinct(&columns)
 }
 
 /// Sorts and deduplicates numbers.
@@ -155,105 +262,140 @@ pub fn ascending(numbers: &[i64]) -> Vec<i64> {
     numbers.into_iter().collect()
 }
 
+/// Returns the number of ranges that these `boundaries` make.
+pub fn range_count(boundaries: &[i64]) -> u32 {
+    ascending(boundaries).len() as u32 + 1
+}
+
 /// Removes duplicates, keeping first occurrences.
-pub fn distinct<T: Copy + Ord>(things: &[T]) -> Vec<T> {
-    let mut known = BTreeSet::new();
-    things.iter().copied().filter(|thing| known.insert(*thing)).collect()
+pub fn distinct<T: Clone + Ord>(items: &[T]) -> Vec<T> {
+    let mut seen = BTreeSet::new();
+    items.iter().filter(|item| seen.insert(*item)).cloned().collect()
 }
 
-fn nodes(numbers: &[u32]) -> Vec<String> {
-    distinct(numbers).into_iter().map(node).collect()
-}
+/// The length beyond which a trace abbreviates a list.
+const LONGEST_SHOWN: usize = 8;
 
-fn by_range(boundaries: &[i64], partitions: u32) -> String {
+/// Prints a list of boundaries. A long, evenly spaced list is printed as a range.
+fn show_boundaries(boundaries: &[i64]) -> String {
     let boundaries = ascending(boundaries);
-    let gaps: BTreeSet<u64> = boundaries.windows(2).map(|two| two[1].abs_diff(two[0])).collect();
-    let boundaries = match (&boundaries[..], gaps.first()) {
-        ([first, .., last], Some(gap)) if boundaries.len() > 8 && gaps.len() == 1 => {
-            format!("({first}..={last}).step_by({gap}).collect()")
+    if boundaries.len() > LONGEST_SHOWN {
+        let first = boundaries[0];
+        let last = boundaries[boundaries.len() - 1];
+        let gap = boundaries[1].abs_diff(first);
+
+        let is_evenly_spaced = boundaries.windows(2).all(|pair| pair[1].abs_diff(pair[0]) == gap);
+        if is_evenly_spaced {
+            return format!("({first}..={last}).step_by({gap}).collect()");
         }
-        (all, _) => format!("vec!{all:?}"),
-    };
+    }
+    format!("vec!{boundaries:?}")
+}
+
+/// Prints the creation of a range partitioner.
+fn show_range(boundaries: &[i64], partitions: u32) -> String {
+    let boundaries = show_boundaries(boundaries);
     format!("Partitioner::new(PartitionStrategy::Range {{ boundaries: {boundaries} }}, {partitions})")
 }
 
-fn by_hash(partitions: u32) -> String {
+/// Prints the creation of a hash partitioner.
+fn show_hash(partitions: u32) -> String {
     format!("Partitioner::new(PartitionStrategy::Hash {{ num_partitions: {partitions} }}, {partitions})")
 }
 
-fn on_a_ring(partitions: u32, virtual_nodes: u16) -> String {
+/// Prints the creation of a consistent-hashing partitioner.
+fn show_ring(partitions: u32, virtual_nodes: u16) -> String {
     let virtual_nodes = virtual_nodes.max(1);
     format!("Partitioner::new(PartitionStrategy::ConsistentHash {{ virtual_nodes: {virtual_nodes} }}, {partitions})")
 }
 
-fn placed(current: &[u32]) -> String {
-    if current.len() > 8 {
-        let repeats = |period: &usize| current.iter().zip(&current[*period..]).all(|(one, later)| one == later);
-        let nodes: Vec<String> = match (2..=4).find(repeats).filter(|_| !repeats(&1)) {
-            Some(period) => current[..period]
-                .iter()
-                .copied()
-                .map(node)
-                .chain(["and so on".into()])
-                .collect(),
-            None => current
-                .chunk_by(u32::eq)
-                .map(|run| format!("{} x {}", run.len(), node(run[0])))
-                .collect(),
-        };
-        let (first, second, last) = (partition_id(0), partition_id(1), partition_id(current.len() as u32 - 1));
-        return format!("/* partitions {first}, {second}, .. {last} on {} */", nodes.join(", "));
+/// Prints the argument `current` of `plan_rebalance`. A long placement is summarised in a comment.
+fn show_placement(current: &[u32]) -> String {
+    if current.len() <= LONGEST_SHOWN {
+        return format!("&{:?}", BTreeMap::from_iter(placement(current)));
     }
-    let current: BTreeMap<_, _> = (0..).map(partition_id).zip(current.iter().copied().map(node)).collect();
-    format!("&{current:?}")
+
+    let first = partition_id(0);
+    let second = partition_id(1);
+    let last = partition_id(current.len() as u32 - 1);
+    format!(
+        "/* partitions {first}, {second}, .. {last} on {} */",
+        summarise_nodes(current)
+    )
+}
+
+/// Summarises a long list of nodes: as a short cycle ("n0, n1, and so on") if it is one, and
+/// otherwise as runs of the same node ("151 x n0, 149 x n1").
+fn summarise_nodes(numbers: &[u32]) -> String {
+    let has_period = |period: usize| numbers[period..] == numbers[..numbers.len() - period];
+
+    let shortest_period = (1..=4).find(|period| has_period(*period));
+    if let Some(period @ 2..) = shortest_period {
+        let cycle: Vec<String> = numbers[..period].iter().copied().map(node).collect();
+        return format!("{}, and so on", cycle.join(", "));
+    }
+
+    let mut runs = Vec::new();
+    for run in numbers.chunk_by(u32::eq) {
+        runs.push(format!("{} x {}", run.len(), node(run[0])));
+    }
+    runs.join(", ")
 }
 
 runner::protocol! {
     /// Calls to the partitioning API. Steps on an object that was not created do nothing.
     pub trait Partitioning {
-        /// Splits rows by range. The result is that of `hashed_rows`.
-        fn rows(boundaries: Vec<i64>, keys: Vec<i64>) -> [Vec<(i64, u32)>; 2] => {
-            let partitioner = by_range(boundaries, ascending(boundaries).len() as u32 + 1);
-            format!("HorizontalPartition::split(/* rows with the keys {keys:?} */, &{partitioner}); // (key, partition) by split, then by partition_for_key")
+        /// Splits rows with these `keys` by range.
+        fn rows(boundaries: Vec<i64>, keys: Vec<i64>) -> RowPlacement => {
+            let partitioner = show_range(boundaries, range_count(boundaries));
+            format!("HorizontalPartition::split(/* rows with the keys {keys:?} */, &{partitioner}); // (key, partition) of each row")
         };
-        /// Splits rows with the keys `0..count` by hash. Returns sorted (key, partition) pairs,
-        /// from `split` and from `partition_for_key`.
-        fn hashed_rows(partitions: u32, count: u16) -> [Vec<(i64, u32)>; 2] => {
-            format!("HorizontalPartition::split(/* rows with the keys 0..{count} */, &{});", by_hash(*partitions))
+        /// Splits rows with the keys `0..count` by hash.
+        fn hashed_rows(partitions: u32, count: u16) -> RowPlacement => {
+            format!("HorizontalPartition::split(/* rows with the keys 0..{count} */, &{});", show_hash(*partitions))
         };
-        /// Splits a generated table into groups of columns.
-        fn columns(columns: u8, rows: u16, groups: Vec<Vec<u8>>) -> Vec<Columns> =>
-            "VerticalPartition::split(/* {columns} columns, {rows} rows */, /* groups {groups:?} */);";
+        /// Splits rows with the keys `0..count` by consistent hashing.
+        fn ring_rows(partitions: u32, virtual_nodes: u16, count: u16) -> RowPlacement => {
+            let partitioner = show_ring(*partitions, *virtual_nodes);
+            format!("HorizontalPartition::split(/* rows with the keys 0..{count} */, &{partitioner});")
+        };
+        /// Splits a table into `groups` of columns. The table has the columns of the groups and the
+        /// `ungrouped` columns, each with a number of `rows`.
+        fn split_columns(groups: Vec<Vec<String>>, ungrouped: Vec<String>, rows: u16) -> Vec<ColumnGroup> => {
+            let columns = table_columns(groups, ungrouped);
+            let groups: Vec<_> = groups.iter().map(|group| distinct(group)).collect();
+            format!("VerticalPartition::split(/* a table with {rows} rows and the columns {columns:?} */, &{groups:?});")
+        };
 
         /// The partition of a number, by range; there are as many partitions as the boundaries
         /// make.
         fn range(boundaries: Vec<i64>, key: i64) -> u32 => {
-            let partitioner = by_range(boundaries, ascending(boundaries).len() as u32 + 1);
+            let partitioner = show_range(boundaries, range_count(boundaries));
             format!("{partitioner}.partition_for_key(/* {key} */);")
         };
-        /// The same for another number of partitions.
+        /// The partition of a number, by range, with any number of `partitions`.
         fn range_of(boundaries: Vec<i64>, partitions: u32, key: i64) -> u32 => {
-            format!("{}.partition_for_key(/* {key} */);", by_range(boundaries, *partitions))
+            format!("{}.partition_for_key(/* {key} */);", show_range(boundaries, *partitions))
         };
         /// Returns the partition of a byte key, given one boundary.
-        fn side(boundary: i64, key: Vec<u8>) -> u32 => {
-            format!("{}.partition_for_key(/* the bytes {key:?} */);", by_range(&[*boundary], 2))
+        fn range_of_bytes(boundary: i64, key: Vec<u8>) -> u32 => {
+            format!("{}.partition_for_key(/* the bytes {key:?} */);", show_range(&[*boundary], 2))
         };
         /// The partition of a key, by hash.
         fn hash(partitions: u32, key: Vec<u8>) -> u32 => {
-            format!("{}.partition_for_key(/* the bytes {key:?} */);", by_hash(*partitions))
+            format!("{}.partition_for_key(/* the bytes {key:?} */);", show_hash(*partitions))
         };
         /// The partition of a key, by its place on a ring.
         fn ring(partitions: u32, virtual_nodes: u16, key: Vec<u8>) -> u32 => {
-            format!("{}.partition_for_key(/* the bytes {key:?} */);", on_a_ring(*partitions, *virtual_nodes))
+            format!("{}.partition_for_key(/* the bytes {key:?} */);", show_ring(*partitions, *virtual_nodes))
         };
         /// How many of the first keys are in each partition, by hash.
         fn hashed(partitions: u32, keys: Keys, count: u16) -> BTreeMap<u32, u16> => {
-            format!("{}.partition_for_key(/* {count} keys, {keys:?} */);", by_hash(*partitions))
+            format!("{}.partition_for_key(/* {count} keys, {keys:?} */);", show_hash(*partitions))
         };
         /// The partition of each of the first keys, by its place on a ring.
         fn ring_partitions(partitions: u32, virtual_nodes: u16, keys: Keys, count: u16) -> Vec<u32> => {
-            format!("{}.partition_for_key(/* {count} keys, {keys:?} */);", on_a_ring(*partitions, *virtual_nodes))
+            format!("{}.partition_for_key(/* {count} keys, {keys:?} */);", show_ring(*partitions, *virtual_nodes))
         };
 
         /// Creates a detector with `new`.
@@ -270,22 +412,23 @@ runner::protocol! {
         /// Creates a fixed scheme.
         fn fixed(partitions: u32) => "let mut fixed = FixedPartitionScheme::new({partitions});";
         /// Assigns a partition to a node.
-        fn assign(partition: u32, n: u32) => "fixed.assign_partition({partition}, \"n{n}\".into());";
+        fn assign(partition: u32, node_number: u32) => { format!("fixed.assign_partition({partition}, {:?}.into());", node(*node_number)) };
         /// Returns the node of a partition.
         fn assigned(partition: u32) -> Option<String> => "fixed.get_node({partition});";
 
-        /// Creates a dynamic scheme. Each step on it also returns its partitions.
-        fn dynamic(split: u64, merge: u64) -> Ranges => {
-            let (split, merge) = thresholds(*split, *merge);
+        /// Creates a dynamic scheme. Each step on the scheme also returns its partitions.
+        fn dynamic(thresholds: Thresholds) -> Ranges => {
+            let Thresholds { split, merge } = thresholds.normalised();
             format!("let mut dynamic = DynamicPartitionScheme::new({split}, {merge}); dynamic.partitions();")
         };
         /// Sets the size of the partition that contains `key`.
         fn resize(key: i64, size: u64) -> Ranges => { format!("dynamic.set_size(/* the partition of {} */, {size}); dynamic.partitions();", named(*key)) };
         /// Splits the partition of a key, if it is large.
         fn split(key: i64) -> (Option<u32>, Ranges) => { format!("dynamic.maybe_split(/* the partition of {} */); dynamic.partitions();", named(*key)) };
-        /// Gives the partition of a key size 20 and splits it, until it refuses or `times` times.
+        /// Makes the partition of a key [`OVERSIZED`] and splits it, `times` times or until it
+        /// refuses.
         fn split_repeatedly(key: i64, times: u8) -> Ranges => {
-            format!("for _ in 0..{times} {{ let id = /* the partition of {} */; dynamic.set_size(id, 20); dynamic.maybe_split(id); }}", named(*key))
+            format!("for _ in 0..{times} {{ let id = /* the partition of {} */; dynamic.set_size(id, {OVERSIZED}); dynamic.maybe_split(id); }}", named(*key))
         };
         /// Returns the partition of the first key of each range, and of the key before it.
         fn locate_edges() -> (Vec<(i64, u32)>, Ranges) => "dynamic.partition_for(/* the keys on both sides of each range_start */);";
@@ -294,49 +437,48 @@ runner::protocol! {
         /// The partition of a key, as the scheme says.
         fn locate(key: i64) -> (u32, Ranges) => { format!("dynamic.partition_for({}); dynamic.partitions();", named(*key)) };
 
-        /// Plans a rebalance. `current[i]` is the node of `partition_id(i)`.
-        fn plan(aim: PlanStrategy, current: Vec<u32>, to: Vec<u32>) -> Vec<Move> => {
-            format!("PartitionRebalancer::new(RebalanceStrategy::{aim:?}).plan_rebalance({}, &{:?});", placed(current), nodes(to))
+        /// Plans a rebalance onto `nodes`. `current[i]` is the node of `partition_id(i)`.
+        fn plan(strategy: PlanStrategy, current: Vec<u32>, nodes: Vec<u32>) -> Vec<Move> => {
+            let arguments = format!("{}, &{:?}", show_placement(current), node_names(nodes));
+            format!("PartitionRebalancer::new(RebalanceStrategy::{strategy:?}).plan_rebalance({arguments});")
         };
-        /// Plans by capacity. `capacities[i]` belongs to node `i`, and is left out of the table if
-        /// it is 1.
-        fn plan_by_capacity(capacities: Vec<u32>, current: Vec<u32>, to: Vec<u32>) -> Vec<Move> => {
-            let known = (0..).zip(capacities).filter(|(_, capacity)| **capacity != 1);
-            let known: BTreeMap<String, u32> = known.map(|(n, capacity)| (node(n), *capacity)).collect();
-            let nodes = nodes(to);
-            format!("PartitionRebalancer::with_capacities(/* {known:?} */).plan_rebalance({}, &{nodes:?});", placed(current))
+        /// Plans a rebalance by capacity. `capacities[i]` belongs to node `i`.
+        fn plan_by_capacity(capacities: Vec<u32>, current: Vec<u32>, nodes: Vec<u32>) -> Vec<Move> => {
+            let table = BTreeMap::from_iter(capacity_table(capacities));
+            let arguments = format!("{}, &{:?}", show_placement(current), node_names(nodes));
+            format!("PartitionRebalancer::with_capacities(/* {table:?} */).plan_rebalance({arguments});")
         };
-        /// A random plan for so many partitions, all on `n0`, and so many nodes.
+        /// Plans at random for a number of `partitions`, all on `n0`, and a number of `nodes`.
         fn plan_at_random(partitions: u16, nodes: u32) -> Vec<Move> =>
             "PartitionRebalancer::new(RebalanceStrategy::Random).plan_rebalance(/* {partitions} partitions on n0 */, /* {nodes} nodes, n0.. */);";
 
         /// A router by range.
         fn router(boundaries: Vec<i64>) => {
-            let partitioner = by_range(boundaries, ascending(boundaries).len() as u32 + 1);
+            let partitioner = show_range(boundaries, range_count(boundaries));
             format!("let mut router = PartitionRouter::new({partitioner});")
         };
         /// Routes a partition to a node.
-        fn routing(partition: u32, n: u32) => { format!("router.update_routing({partition}, {:?}.into());", node(*n)) };
+        fn routing(partition: u32, node_number: u32) => { format!("router.update_routing({partition}, {:?}.into());", node(*node_number)) };
         /// The node of a key.
         fn lookup(key: i64) -> Option<String> => "router.lookup(/* {key} */);";
         /// All nodes, sorted.
         fn all_nodes() -> Vec<String> => "router.all_nodes();";
 
-        /// Indexes an entry in its partition, unless it is there.
-        fn local_add(partition: u32, key: u32, value: u32) => "local.index({partition}, {key}, {value});";
+        /// Adds an entry to the local index, unless the entry is there.
+        fn local_add(entry: Entry) => { format!("local.index({}, {}, {});", entry.partition, entry.key, entry.value) };
         /// Removes an entry from the local index.
-        fn local_remove(partition: u32, key: u32, value: u32) -> bool => "local.remove({partition}, &{key}, &{value});";
+        fn local_remove(entry: Entry) -> bool => { format!("local.remove({}, &{}, &{});", entry.partition, entry.key, entry.value) };
         /// The entries of all partitions, sorted.
         fn local_query(key: u32) -> Vec<u32> => "local.query(&{key});";
         /// The entries of one partition, sorted.
-        fn local_part(partition: u32, key: u32) -> Vec<u32> => "local.query_partition({partition}, &{key});";
-        /// Adds an entry to the global index, unless it is there.
-        fn global_add(partition: u32, key: u32, value: u32) => "global.index({partition}, {key}, {value});";
-        /// Adds the values below `count` to both indexes, spread over so many partitions and keys.
+        fn local_query_partition(partition: u32, key: u32) -> Vec<u32> => "local.query_partition({partition}, &{key});";
+        /// Adds an entry to the global index, unless the entry is there.
+        fn global_add(entry: Entry) => { format!("global.index({}, {}, {});", entry.partition, entry.key, entry.value) };
+        /// Adds the values below `count` to both indexes, as [`Entry::spread`] gives them.
         fn index_values(count: u32, partitions: u32, keys: u32) =>
             "for n in 0..{count} {{ local.index(n % {partitions}, n % {keys}, n); global.index(n % {partitions}, n % {keys}, n); }}";
         /// Removes an entry from the global index.
-        fn global_remove(partition: u32, key: u32, value: u32) -> bool => "global.remove({partition}, &{key}, &{value});";
+        fn global_remove(entry: Entry) -> bool => { format!("global.remove({}, &{}, &{});", entry.partition, entry.key, entry.value) };
         /// The entries and their partitions, sorted.
         fn global_query(key: u32) -> Vec<(u32, u32)> => "global.query(&{key});";
 

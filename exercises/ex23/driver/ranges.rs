@@ -1,83 +1,92 @@
 //! Partitions that split and merge. Steps name a partition by one of its keys, since every solution
-//! numbers them in its own way.
+//! numbers partitions in its own way.
 
 use ex23::DynamicPartitionScheme;
-use ex23_protocol::{RangePartition, Ranges, thresholds};
+use ex23_protocol::{OVERSIZED, RangePartition, Ranges, Thresholds};
 use runner::sorting::sort_by_key;
 
-pub(super) fn scheme(split: u64, merge: u64) -> DynamicPartitionScheme {
-    let (split, merge) = thresholds(split, merge);
+/// Creates a scheme with these `thresholds`.
+pub(super) fn new_scheme(thresholds: Thresholds) -> DynamicPartitionScheme {
+    let Thresholds { split, merge } = thresholds.normalised();
     DynamicPartitionScheme::new(split as usize, merge as usize)
 }
 
-/// The partitions, in the order of their ranges.
-pub(super) fn parts(scheme: &DynamicPartitionScheme, key: i64) -> Ranges {
-    // The type of a partition need not be named.
-    let partitions = DynamicPartitionScheme::partitions(scheme).into_iter();
-    let mut parts: Vec<RangePartition> = partitions
-        .map(|partition| RangePartition {
+/// Returns all partitions, in the order of their ranges. A report shows only those around `key`.
+pub(super) fn snapshot(scheme: &DynamicPartitionScheme, key: i64) -> Ranges {
+    let mut all = Vec::new();
+    for partition in DynamicPartitionScheme::partitions(scheme) {
+        all.push(RangePartition {
             id: partition.id,
             start: partition.range_start,
             end: partition.range_end,
             size: partition.size as u64,
             node: partition.node,
-        })
-        .collect();
-    sort_by_key(&mut parts, |part| (part.start, part.end, part.id));
-    Ranges { all: parts, key }
+        });
+    }
+
+    sort_by_key(&mut all, |range| (range.start, range.end, range.id));
+    Ranges { all, key }
 }
 
-/// Finds the partition of a key without `partition_for`, which may be missing.
-fn id(scheme: &DynamicPartitionScheme, key: i64) -> u32 {
-    let partitions = DynamicPartitionScheme::partitions(scheme).into_iter();
-    let found = partitions
-        .filter(|part| part.range_start <= key)
-        .max_by_key(|part| (part.range_start, part.range_end, part.id));
-    found.map_or(u32::MAX, |part| part.id)
+/// Returns the ID of the last partition that starts at or before `key`, or else `u32::MAX`. This
+/// avoids `partition_for`, which may be missing.
+fn id_of(scheme: &DynamicPartitionScheme, key: i64) -> u32 {
+    let found = DynamicPartitionScheme::partitions(scheme)
+        .into_iter()
+        .filter(|range| range.range_start <= key)
+        .max_by_key(|range| (range.range_start, range.range_end, range.id));
+    found.map_or(u32::MAX, |range| range.id)
 }
 
+/// Sets the size of the partition of `key`.
 pub(super) fn resize(scheme: &mut DynamicPartitionScheme, key: i64, size: u64) -> Ranges {
-    let id = id(scheme, key);
+    let id = id_of(scheme, key);
     DynamicPartitionScheme::set_size(scheme, id, size as usize);
-    parts(scheme, key)
+    snapshot(scheme, key)
 }
 
+/// Calls `maybe_split` on the partition of `key`.
 pub(super) fn split(scheme: &mut DynamicPartitionScheme, key: i64) -> (Option<u32>, Ranges) {
-    let id = id(scheme, key);
-    let new = DynamicPartitionScheme::maybe_split(scheme, id);
-    (new, parts(scheme, key))
+    let id = id_of(scheme, key);
+    let new_id = DynamicPartitionScheme::maybe_split(scheme, id);
+    (new_id, snapshot(scheme, key))
 }
 
+/// Calls `maybe_merge` on the partition of `key`.
 pub(super) fn merge(scheme: &mut DynamicPartitionScheme, key: i64) -> (bool, Ranges) {
-    let id = id(scheme, key);
-    let merged = DynamicPartitionScheme::maybe_merge(scheme, id);
-    (merged, parts(scheme, key))
+    let id = id_of(scheme, key);
+    let has_merged = DynamicPartitionScheme::maybe_merge(scheme, id);
+    (has_merged, snapshot(scheme, key))
 }
 
+/// Calls `partition_for` on `key`.
 pub(super) fn locate(scheme: &DynamicPartitionScheme, key: i64) -> (u32, Ranges) {
-    (DynamicPartitionScheme::partition_for(scheme, key), parts(scheme, key))
+    let id = DynamicPartitionScheme::partition_for(scheme, key);
+    (id, snapshot(scheme, key))
 }
 
+/// Makes the partition of `key` oversized and splits it, a number of `times` or until it refuses.
 pub(super) fn split_repeatedly(scheme: &mut DynamicPartitionScheme, key: i64, times: u8) -> Ranges {
     for _ in 0..times {
-        let id = id(scheme, key);
-        DynamicPartitionScheme::set_size(scheme, id, 20);
+        let id = id_of(scheme, key);
+        DynamicPartitionScheme::set_size(scheme, id, OVERSIZED as usize);
         if DynamicPartitionScheme::maybe_split(scheme, id).is_none() {
             break;
         }
     }
-    parts(scheme, key)
+    snapshot(scheme, key)
 }
 
+/// Calls `partition_for` on the first key of each range, and on the key before it. Returns each of
+/// these keys with its result. The key before `i64::MIN` is `i64::MAX`.
 pub(super) fn locate_edges(scheme: &DynamicPartitionScheme) -> (Vec<(i64, u32)>, Ranges) {
-    let ranges = parts(scheme, 0);
-    let keys = ranges
-        .all
-        .iter()
-        .flat_map(|part| [part.start.wrapping_sub(1), part.start]);
-    (
-        keys.map(|key| (key, DynamicPartitionScheme::partition_for(scheme, key)))
-            .collect(),
-        ranges,
-    )
+    let ranges = snapshot(scheme, 0);
+
+    let mut located = Vec::new();
+    for range in &ranges.all {
+        for key in [range.start.wrapping_sub(1), range.start] {
+            located.push((key, DynamicPartitionScheme::partition_for(scheme, key)));
+        }
+    }
+    (located, ranges)
 }

@@ -2,37 +2,30 @@
 
 use super::sorted;
 use ex23::{PartitionRebalancer, RebalanceStrategy};
-use ex23_protocol::{Move, PlanStrategy, distinct, node, partition_id};
+use ex23_protocol::{Move, PlanStrategy, capacity_table, node_names, placement};
 use std::collections::HashMap;
 
-fn planned(rebalancer: &PartitionRebalancer, current: impl Iterator<Item = u32>, nodes: &[u32]) -> Vec<Move> {
-    let current: HashMap<u32, String> = (0..).map(partition_id).zip(current.map(node)).collect();
-    let nodes: Vec<String> = distinct(nodes).into_iter().map(node).collect();
-    sorted(PartitionRebalancer::plan_rebalance(rebalancer, &current, &nodes))
-}
-
-/// A plan of some strategy.
-pub(super) fn plan(aim: PlanStrategy, current: &[u32], nodes: &[u32]) -> Vec<Move> {
-    let strategy = match aim {
+/// Creates a rebalancer with `new`.
+pub(super) fn with_strategy(strategy: PlanStrategy) -> PartitionRebalancer {
+    PartitionRebalancer::new(match strategy {
         PlanStrategy::MinimumMovement => RebalanceStrategy::MinimumMovement,
         PlanStrategy::ProportionalCapacity => RebalanceStrategy::ProportionalCapacity,
         PlanStrategy::Random => RebalanceStrategy::Random,
-    };
-    planned(&PartitionRebalancer::new(strategy), current.iter().copied(), nodes)
+    })
 }
 
-/// Plans by capacity, leaving the default capacity of 1 out of the table.
-pub(super) fn by_capacity(capacities: &[u32], current: &[u32], nodes: &[u32]) -> Vec<Move> {
-    let listed = (0..).zip(capacities).filter(|(_, capacity)| **capacity != 1);
-    let known = listed.map(|(n, capacity)| (node(n), *capacity));
-    let rebalancer = PartitionRebalancer::with_capacities(known.collect());
-
-    planned(&rebalancer, current.iter().copied(), nodes)
+/// Creates a rebalancer for which node `i` has `capacities[i]`.
+pub(super) fn with_capacities(capacities: &[u32]) -> PartitionRebalancer {
+    PartitionRebalancer::with_capacities(capacity_table(capacities).into_iter().collect())
 }
 
-/// A random plan for many partitions on one node.
-pub(super) fn at_random(partitions: u16, nodes: u32) -> Vec<Move> {
-    let rebalancer = PartitionRebalancer::new(RebalanceStrategy::Random);
-    let nodes: Vec<u32> = (0..nodes).collect();
-    planned(&rebalancer, (0..partitions).map(|_| 0), &nodes)
+/// Plans the moves from the `current` placement onto `nodes`. Returns them sorted by partition.
+pub(super) fn plan(rebalancer: &PartitionRebalancer, current: &[u32], nodes: &[u32]) -> Vec<Move> {
+    let current: HashMap<u32, String> = placement(current).into_iter().collect();
+    let moves = PartitionRebalancer::plan_rebalance(rebalancer, &current, &node_names(nodes));
+    sorted(
+        moves
+            .into_iter()
+            .map(|(partition, from, to)| Move { partition, from, to }),
+    )
 }

@@ -1,236 +1,181 @@
-//! Hot spot detection, and the scheme with a fixed number of partitions.
+//! Hot spot detection.
 
-use ex23_protocol::{Response, Script, Step, node, steps::*};
-use judge::{BURST, Case, PropertyRunner, Verdict, Violation, matches_reference};
-use proptest::{collection::vec, prelude::*};
 use std::collections::BTreeMap;
 
-use crate::judge::{WRAPS_U8, WRAPS_U16, burst_sample};
+use ex23_protocol::{Response, Script, Step, ratio, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
+use proptest::{collection::vec, prelude::*};
 
-/// More partitions than a table of 1000 or 1024 holds.
-const PAST_A_BATCH: u32 = 1_025;
+use crate::judge::{PAST_A_BATCH, WRAPS_U8, WRAPS_U16, ZERO_IN_U8, ZERO_IN_U16, starting_with};
 
-/// Generates ratios in sixteenths, which `f64` represents exactly.
-fn ratios() -> impl Strategy<Value = u32> {
-    prop_oneof![(0..7_u32).prop_map(|halves| 8 * halves), 1..48_u32]
+/// The ratios 1 and 1/2, in the sixteenths that steps use.
+const ONE: u32 = 16;
+const HALF: u32 = ONE / 2;
+
+/// Generates a ratio up to 3, which is often a multiple of 1/2.
+fn any_ratio() -> impl Strategy<Value = u32> {
+    prop_oneof![(0..7_u32).prop_map(|halves| halves * HALF), 1..3 * ONE]
 }
 
-fn accesses() -> impl Strategy<Value = Vec<Step>> {
-    vec(
-        prop_oneof![3 => (0..5_u32, 1..30_u32).prop_map(|(partition, times)| access(partition, times)), 1 => Just(hot())],
-        0..12,
-    )
-}
+/// Generates a script that creates a `detector`, accesses partitions 0 to 4, and asks for the hot
+/// spots now and then, and at the end.
+fn histories(detector: impl Strategy<Value = Step>) -> impl Strategy<Value = Vec<Step>> {
+    let accesses = (0..5_u32, 1..30_u32).prop_map(|(partition, times)| access(partition, times));
+    let steps = vec(prop_oneof![3 => accesses, 1 => Just(hot())], 0..12);
 
-/// The property that a partition is hot exactly if its accesses exceed the ratio times the mean.
-fn exceed_the_mean(case: &Case<'_, Script>) -> Result<(), Violation> {
-    let mut detector = None;
-    let mut counts = BTreeMap::<u32, u64>::new();
-    for (at, step, seen) in case.steps() {
-        match (step, seen) {
-            (Step::detector { sixteenths: ratio }, _) => {
-                detector = Some((u64::from(*ratio), 0));
-                counts.clear();
-            }
-            (
-                Step::detector_with_partitions {
-                    sixteenths: ratio,
-                    partitions: all,
-                },
-                _,
-            ) => {
-                detector = Some((u64::from(*ratio), u64::from(*all)));
-                counts.clear();
-            }
-            (Step::access { partition, times }, _) if *times > 0 => {
-                *counts.entry(*partition).or_default() += u64::from(*times);
-            }
-            (Step::hot {}, Response::hot(found)) => {
-                // Without a detector nothing is counted.
-                let Some((sixteenths, partitions)) = detector else {
-                    continue;
-                };
-                let is_undeclared = |partition: &u32| u64::from(*partition) >= partitions;
-                if partitions > 0 && counts.keys().any(is_undeclared) {
-                    // Accesses beyond the declared partitions are unspecified.
-                    continue;
-                }
-                let known = partitions.max(counts.len() as u64);
-                let total: u64 = counts.values().sum();
-                for (partition, count) in &counts {
-                    // count > ratio * total / known, in whole numbers.
-                    let (own, limit) = (16 * count * known, sixteenths * total);
-                    // At the limit rounding may decide, unless the mean is a whole number.
-                    let is_unspecified = own == limit && !total.is_multiple_of(known);
-                    if found.contains(partition) != (own > limit) && !is_unspecified {
-                        let [expected, actual] = if own > limit {
-                            ["hot", "not listed"]
-                        } else {
-                            ["not hot", "listed"]
-                        };
-                        let (ratio, mean) = (sixteenths as f64 / 16.0, total as f64 / known as f64);
-                        return Err(Violation::new(
-                            at,
-                            format!(
-                                "partition {partition} is {expected}: {count} accesses, ratio {ratio}, mean {mean:.2}"
-                            ),
-                            format!("it is {actual} in {found:?}"),
-                        ));
-                    }
-                }
-                if found.iter().any(|hot| !counts.contains_key(hot)) || found.windows(2).any(|two| two[0] == two[1]) {
-                    return Err(Violation::new(
-                        at,
-                        "only accessed partitions, each once",
-                        format!("{found:?}"),
-                    ));
-                }
-            }
-            _ => {}
-        }
-    }
-    Ok(())
+    (detector, steps).prop_map(|(detector, steps)| [vec![detector], steps, vec![hot()]].concat())
 }
 
 /// R5: a partition is hot exactly if its accesses exceed the ratio times the mean.
 pub fn hot_partitions_exceed_the_mean(property: &mut PropertyRunner<Script>) -> Verdict {
-    let fixed = vec![
-        vec![detector(8), hot(), access(3, 1), hot(), hot()],
-        vec![
-            detector(24),
-            access(0, 3),
-            access(1, 1),
-            hot(),
-            access(0, 1),
-            hot(),
-            access(1, 20),
-            hot(),
-        ],
-        vec![detector(16), access(0, 2), access(256, 2), access(65_536, 3), hot()],
-        vec![
-            detector(17),
-            access(0, 1_700),
-            access(1, 1_500),
-            hot(),
-            access(0, 1),
-            hot(),
-        ],
-        vec![detector(16), access(0, WRAPS_U16), access(1, 65_535), hot()],
-        [detector(16)]
-            .into_iter()
-            .chain((0..PAST_A_BATCH).map(|partition| access(partition, 1 + partition % 2)))
-            .chain([hot()])
-            .collect(),
+    let detection_resets_the_counts = vec![detector(HALF), hot(), access(3, 1), hot(), hot()];
+    let hot_at_the_threshold_or_for_ever = vec![
+        detector(ONE + HALF),
+        access(0, 3),
+        access(1, 1),
+        hot(),
+        access(0, 1),
+        hot(),
+        access(1, 20),
+        hot(),
     ];
-    let script = (ratios(), accesses())
-        .prop_map(|(sixteenths, accesses)| [vec![detector(sixteenths)], accesses, vec![hot()]].concat());
+    let partition_is_truncated = vec![
+        detector(ONE),
+        access(0, 2),
+        access(ZERO_IN_U8, 2),
+        access(ZERO_IN_U16, 3),
+        hot(),
+    ];
+    // The mean is 1,600, so partition 0 starts exactly at the threshold.
+    let ratio_is_rounded = vec![
+        detector(ONE + 1),
+        access(0, 1_700),
+        access(1, 1_500),
+        hot(),
+        access(0, 1),
+        hot(),
+    ];
+    let counter_has_16_bits = vec![detector(ONE), access(0, WRAPS_U16), access(1, u16::MAX.into()), hot()];
+
+    let once_or_twice = (0..PAST_A_BATCH).map(|partition| access(partition, 1 + partition % 2));
+    let mut table_is_bounded = starting_with(detector(ONE), once_or_twice);
+    table_is_bounded.push(hot());
+
+    let fixed = [
+        detection_resets_the_counts,
+        hot_at_the_threshold_or_for_ever,
+        partition_is_truncated,
+        ratio_is_rounded,
+        counter_has_16_bits,
+        table_is_bounded,
+    ];
     property
         .cases(96)
-        .forall(script, exceed_the_mean)
-        .and_then(|| property.every(fixed, exceed_the_mean))
+        .forall(histories(any_ratio().prop_map(detector)), lists_the_hot_partitions)
+        .and_then(|| property.every(fixed, lists_the_hot_partitions))
 }
 
 /// R5, R13: with `with_partitions`, the mean includes partitions without accesses.
 pub fn hot_spot_mean_includes_idle_partitions(property: &mut PropertyRunner<Script>) -> Verdict {
-    let fixed = [2, WRAPS_U8, PAST_A_BATCH].map(|count| {
-        vec![
-            detector_with_partitions(16 * count - 8, count),
-            hot(),
-            access(count - 1, 1),
-            hot(),
-            access(0, 1),
-            hot(),
-        ]
+    let detector = (any_ratio(), 5..12_u32).prop_map(|(ratio, partitions)| detector_with_partitions(ratio, partitions));
+
+    // With this ratio, a single access is hot only if the mean is taken over all `count`
+    // partitions.
+    let partitions_are_miscounted = [2, WRAPS_U8, PAST_A_BATCH].map(|count| {
+        let detector = detector_with_partitions(count * ONE - HALF, count);
+        vec![detector, hot(), access(count - 1, 1), hot(), access(0, 1), hot()]
     });
-    let script = (ratios(), 5..12_u32, accesses()).prop_map(|(sixteenths, partitions, accesses)| {
-        [
-            vec![detector_with_partitions(sixteenths, partitions)],
-            accesses,
-            vec![hot()],
-        ]
-        .concat()
-    });
+
     property
         .cases(64)
-        .forall(script, exceed_the_mean)
-        .and_then(|| property.every(fixed, exceed_the_mean))
+        .forall(histories(detector), lists_the_hot_partitions)
+        .and_then(|| property.every(partitions_are_miscounted, lists_the_hot_partitions))
 }
 
-/// R6: `get_node` returns the node last assigned to a partition below `num_partitions`, and
-/// otherwise `None`.
-pub fn get_node_returns_the_assigned_node_or_none(property: &mut PropertyRunner<Script>) -> Verdict {
-    let sizes = [0, 1, WRAPS_U8, WRAPS_U16].map(|count| {
-        let ids = [0, 256, 65_536, count, u32::MAX];
-        [
-            vec![fixed(count)],
-            ids.map(|id| assign(id, 10)).into(),
-            vec![assign(0, 1)],
-            ids.map(assigned).into(),
-        ]
-        .concat()
-    });
-    let step = prop_oneof![
-        2 => (0..8_u32, 0..3_u32).prop_map(|(partition, n)| assign(partition, n)),
-        3 => (0..8_u32).prop_map(assigned),
-    ];
-    let script = (1..8_u32, vec(step, 2..16)).prop_map(|(partitions, steps)| [vec![fixed(partitions)], steps].concat());
-    property
-        .cases(64)
-        .forall(script, matches_reference)
-        .and_then(|| property.every(sizes, matches_reference))
-}
-
-/// R6: a partition below `num_partitions` is on the node that it was last assigned to.
-pub fn existing_partitions_keep_their_last_node(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = prop_oneof![1..8_u32, Just(WRAPS_U8), Just(WRAPS_U16)].prop_flat_map(|count| {
-        let partition = move || prop_oneof![3 => 0..count.min(4), 1 => Just(count - 1)];
-        let step = prop_oneof![
-            (partition(), 0..3_u32).prop_map(|(partition, n)| assign(partition, n)),
-            partition().prop_map(assigned)
-        ];
-        vec(step, 2..16).prop_map(move |steps| [vec![fixed(count)], steps].concat())
-    });
-    // An assignment to a partition that does not exist must not move one that does.
-    let count = 2;
-    let beyond = [count, count + 1, 256, 65_536, u32::MAX].map(|unknown| {
-        vec![
-            fixed(count),
-            assign(0, 0),
-            assign(1, 1),
-            assign(unknown, 2),
-            assigned(0),
-            assigned(1),
-        ]
-    });
-    let mut burst = vec![fixed(BURST.into())];
-    burst.extend((0..BURST.into()).map(|partition| assign(partition, partition)));
-    burst.extend(burst_sample().map(assigned));
-
-    let unassigned = [fixed(count), assigned(0)];
-    property
-        .tolerating_panics(&[unassigned], |property| {
-            property.cases(64).forall(script, follows_assignments)
-        })
-        .and_then(|| property.every_unless_panic(beyond, follows_assignments))
-        .and_then(|| property.burst(&burst, follows_assignments))
-}
-
-/// The property that each existing partition is on the node that it was last assigned to.
-fn follows_assignments(case: &Case<'_, Script>) -> Result<(), Violation> {
-    let (mut count, mut nodes) = (0, BTreeMap::new());
+/// Requires that a partition is listed exactly if its accesses exceed the ratio times the mean.
+fn lists_the_hot_partitions(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let mut model = None;
     for (at, step, response) in case.steps() {
-        match (step, response) {
-            (Step::fixed { partitions }, _) => (count, nodes) = (*partitions, BTreeMap::new()),
-            (Step::assign { partition, n }, _) => {
-                nodes.insert(*partition, node(*n));
+        match (step, response, &mut model) {
+            (&Step::detector { sixteenths }, ..) => model = Some(Detector::new(sixteenths, 0)),
+            (&Step::detector_with_partitions { sixteenths, partitions }, ..) => {
+                model = Some(Detector::new(sixteenths, partitions));
             }
-            (Step::assigned { partition }, Response::assigned(found))
-                if *partition < count && found.as_ref() != nodes.get(partition) =>
-            {
-                return Err(Violation::wrong_value(at, nodes.get(partition), found));
+            (&Step::access { partition, times }, _, Some(detector)) if times > 0 => {
+                *detector.accesses.entry(partition).or_default() += u64::from(times);
             }
+            (_, Response::hot(listed), Some(detector)) => detector.check(at, listed)?,
             _ => {}
         }
     }
     Ok(())
+}
+
+/// The model of a detector.
+struct Detector {
+    /// The ratio, in sixteenths.
+    sixteenths: u32,
+    /// The count given to `with_partitions`, or 0 after `new`.
+    declared: u32,
+    /// The number of accesses to each partition that has had any.
+    accesses: BTreeMap<u32, u64>,
+}
+
+impl Detector {
+    fn new(sixteenths: u32, declared: u32) -> Self {
+        Self {
+            sixteenths,
+            declared,
+            accesses: BTreeMap::new(),
+        }
+    }
+
+    /// Checks `listed`, which is the sorted result of `detect_hot_spots`.
+    fn check(&self, at: usize, listed: &[u32]) -> Result<(), Violation> {
+        // The statement leaves accesses beyond the declared partitions open.
+        let has_undeclared_access = self.accesses.keys().any(|partition| *partition >= self.declared);
+        if self.declared > 0 && has_undeclared_access {
+            return Ok(());
+        }
+
+        for (&partition, &accesses) in &self.accesses {
+            self.check_partition(at, partition, accesses, listed)?;
+        }
+
+        let were_all_accessed = listed.iter().all(|partition| self.accesses.contains_key(partition));
+        let has_duplicate = listed.windows(2).any(|pair| pair[0] == pair[1]);
+        ensure!(
+            were_all_accessed && !has_duplicate,
+            Violation::new(at, "only accessed partitions, each once", format!("{listed:?}"))
+        );
+        Ok(())
+    }
+
+    /// Requires that `partition`, which has had this many `accesses`, is `listed` exactly if it is
+    /// hot.
+    fn check_partition(&self, at: usize, partition: u32, accesses: u64, listed: &[u32]) -> Result<(), Violation> {
+        let partitions = u64::from(self.declared).max(self.accesses.len() as u64);
+        let total: u64 = self.accesses.values().sum();
+
+        // This is `accesses > ratio * total / partitions`, in whole numbers.
+        let scaled_accesses = accesses * partitions * u64::from(ONE);
+        let scaled_threshold = total * u64::from(self.sixteenths);
+        let is_hot = scaled_accesses > scaled_threshold;
+
+        // Exactly at the threshold, the rounding of a fractional mean may decide either way.
+        let depends_on_rounding = scaled_accesses == scaled_threshold && !total.is_multiple_of(partitions);
+        if listed.contains(&partition) == is_hot || depends_on_rounding {
+            return Ok(());
+        }
+
+        let expected = if is_hot { "hot" } else { "not hot" };
+        let actual = if is_hot { "not listed" } else { "listed" };
+        let ratio = ratio(self.sixteenths);
+        let mean = total as f64 / partitions as f64;
+        Err(Violation::new(
+            at,
+            format!("partition {partition} is {expected}: {accesses} accesses, ratio {ratio}, mean {mean:.2}"),
+            format!("it is {actual} in {listed:?}"),
+        ))
+    }
 }

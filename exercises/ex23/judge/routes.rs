@@ -1,46 +1,92 @@
-//! Routing and secondary indexes.
+//! Routing.
 
-use crate::judge::rebalancing::RELATED_NODES;
-use ex23_protocol::{Response, Script, Step, ascending, node, steps::*};
-use judge::generators::long_lengths;
-use judge::{BURST, Case, PropertyRunner, Verdict, Violation, matches_reference};
-use proptest::{collection::vec, prelude::*, sample::subsequence};
 use std::collections::BTreeMap;
 
-/// A partition that 16 bits confuse with partition 0.
-pub const PAST_16_BITS: u32 = 65_536;
+use ex23_protocol::{Response, Script, Step, node, range_count, steps::*};
+use judge::{BURST, Case, PropertyRunner, Verdict, Violation, matches_reference};
+use proptest::{collection::vec, prelude::*, sample::subsequence};
+
+use crate::judge::{RELATED_NODES, starting_with};
 
 /// More partitions than a byte counts.
 const MANY_PARTITIONS: u32 = 300;
 
-/// Generates updates and queries on a router with four ranges.
-fn routing_scripts(query: impl Strategy<Value = Step>) -> impl Strategy<Value = Vec<Step>> {
-    let change = (0..4_u32, 0..3_u32).prop_map(|(partition, n)| routing(partition, n));
-    let steps = vec(prop_oneof![2 => change, 1 => query], 1..14);
-    let boundaries = subsequence((-9..=9_i64).step_by(2).collect::<Vec<i64>>(), 3);
-    (boundaries, steps).prop_map(|(boundaries, steps)| [vec![router(boundaries)], steps].concat())
+/// Generates updates and `query` steps on a router with four ranges. The boundaries are odd
+/// numbers.
+fn histories(query: impl Strategy<Value = Step>) -> impl Strategy<Value = Vec<Step>> {
+    let odd_numbers: Vec<i64> = (-9..=9).step_by(2).collect();
+    let boundaries = subsequence(odd_numbers, 3);
+
+    let update = (0..4_u32, 0..3_u32).prop_map(|(partition, node)| routing(partition, node));
+    let steps = vec(prop_oneof![2 => update, 1 => query], 1..14);
+    (boundaries, steps).prop_map(|(boundaries, steps)| starting_with(router(boundaries), steps))
 }
 
-/// Compares with the reference, unless the script routes an unknown partition.
-fn matches_if_specified(case: &Case<'_, Script>) -> Result<(), Violation> {
-    let mut partitions = usize::MAX;
-    for (_, step, _) in case.steps() {
-        match step {
-            Step::router { boundaries } => partitions = ascending(boundaries).len() + 1,
-            Step::routing { partition, .. } if *partition as usize >= partitions => return Ok(()),
-            _ => {}
-        }
+/// Returns a script that routes `count` partitions to distinct nodes, followed by `queries`.
+fn large_router(count: u32, queries: &[Step]) -> Vec<Step> {
+    let odd_boundaries = (1..i64::from(count)).map(|number| 2 * number - 1).collect();
+
+    let mut script = vec![router(odd_boundaries)];
+    script.extend((0..count).map(|partition| routing(partition, partition)));
+    script.extend_from_slice(queries);
+    script
+}
+
+/// R10: `lookup` returns the node last given to the key's partition, or `None`.
+pub fn keys_are_routed_to_their_node(property: &mut PropertyRunner<Script>) -> Verdict {
+    let lookup_of_even_key = (-5..=5_i64).prop_map(|half| lookup(2 * half));
+    let generated = histories(lookup_of_even_key).prop_map(with_partition_queries);
+
+    let mut fixed = Vec::new();
+    for (node, similar_node) in RELATED_NODES {
+        fixed.push(with_partition_queries(move_to_similar_node_is_ignored(
+            node,
+            similar_node,
+        )));
     }
-    matches_reference(case)
+    let distant_keys = [i64::MIN, 0, 128, 512, 1 << 32, i64::MAX];
+    let partition_is_a_byte = large_router(MANY_PARTITIONS, &distant_keys.map(lookup));
+    fixed.push(with_partition_queries(partition_is_a_byte));
+
+    let table_is_bounded = large_router(BURST.into(), &[i64::MIN, BURST.into(), i64::MAX].map(lookup));
+
+    let without_a_route = [router(vec![0]), lookup(1)];
+    let verdict = property.tolerating_panics(&[without_a_route], |property| {
+        let verdict = property.cases(64).forall(generated, follows_routes);
+        verdict.and_then(|| property.every(fixed, follows_routes))
+    });
+    verdict.and_then(|| property.burst(&with_partition_queries(table_is_bounded), follows_routes))
+}
+
+/// Returns a script that routes two partitions to `node`, and moves the second to `similar_node`
+/// and back. Lookups come before and after each change.
+fn move_to_similar_node_is_ignored(node: u32, similar_node: u32) -> Vec<Step> {
+    const KEY_OF_FIRST: i64 = -1;
+    const KEY_OF_SECOND: i64 = 1;
+
+    vec![
+        router(vec![0]),
+        lookup(KEY_OF_SECOND),
+        routing(0, node),
+        routing(1, node),
+        lookup(KEY_OF_SECOND),
+        routing(1, similar_node),
+        lookup(KEY_OF_SECOND),
+        lookup(KEY_OF_FIRST),
+        routing(1, node),
+        lookup(KEY_OF_SECOND),
+    ]
 }
 
 /// Inserts before each lookup a step that asks an equal partitioner for the key's partition.
 fn with_partition_queries(script: Vec<Step>) -> Vec<Step> {
-    let (mut steps, mut current) = (Vec::new(), Vec::new());
+    let mut steps = Vec::new();
+    let mut router_boundaries = Vec::new();
+
     for step in script {
         match &step {
-            Step::router { boundaries } => current.clone_from(boundaries),
-            Step::lookup { key } => steps.push(range(current.clone(), *key)),
+            Step::router { boundaries } => router_boundaries.clone_from(boundaries),
+            Step::lookup { key } => steps.push(range(router_boundaries.clone(), *key)),
             _ => {}
         }
         steps.push(step);
@@ -48,32 +94,49 @@ fn with_partition_queries(script: Vec<Step>) -> Vec<Step> {
     steps
 }
 
-/// Checks each lookup against the routes and the submission's own partitioner.
+/// Returns whether the script routes a partition that its router does not have. The statement
+/// leaves the effect open, and only shrinking produces such a script.
+fn routes_unknown_partition(case: &Case<'_, Script>) -> bool {
+    let mut count = u32::MAX;
+    for (_, step, _) in case.steps() {
+        match step {
+            Step::router { boundaries } => count = range_count(boundaries),
+            Step::routing { partition, .. } if *partition >= count => return true,
+            _ => {}
+        }
+    }
+    false
+}
+
+/// Requires that each lookup gives the last route of the key's partition. That partition is the one
+/// that the submission's own partitioner gave in an earlier `range` step.
 fn follows_routes(case: &Case<'_, Script>) -> Result<(), Violation> {
-    let mut current: Option<&Vec<i64>> = None;
-    let mut last_partition = usize::MAX;
-    let (mut routes, mut partitions) = (BTreeMap::new(), BTreeMap::new());
+    if routes_unknown_partition(case) {
+        return Ok(());
+    }
+
+    let mut router_boundaries = None;
+    let mut routes = BTreeMap::new();
+    let mut known_partitions = BTreeMap::new();
     for (at, step, response) in case.steps() {
         match (step, response) {
             (Step::router { boundaries }, _) => {
-                current = Some(boundaries);
-                last_partition = ascending(boundaries).len();
+                router_boundaries = Some(boundaries);
                 routes.clear();
             }
-            (Step::routing { partition, n }, _) => {
-                if *partition as usize > last_partition {
-                    return Ok(());
-                }
-                routes.insert(*partition, node(*n));
+            (&Step::routing { partition, node_number }, _) => {
+                routes.insert(partition, node(node_number));
             }
             (Step::range { boundaries, key }, Response::range(partition)) => {
-                partitions.insert((Some(boundaries), *key), *partition);
+                known_partitions.insert((Some(boundaries), *key), *partition);
             }
             (Step::lookup { key }, Response::lookup(found)) => {
-                if let Some(partition) = partitions.get(&(current, *key))
-                    && found.as_ref() != routes.get(partition)
-                {
-                    let expected = format!("{:?}, the route of partition {partition}", routes.get(partition));
+                let Some(partition) = known_partitions.get(&(router_boundaries, *key)) else {
+                    continue;
+                };
+                let route = routes.get(partition);
+                if found.as_ref() != route {
+                    let expected = format!("{route:?}, the route of partition {partition}");
                     return Err(Violation::new(at, expected, format!("{found:?}")));
                 }
             }
@@ -83,42 +146,21 @@ fn follows_routes(case: &Case<'_, Script>) -> Result<(), Violation> {
     Ok(())
 }
 
-/// R10: `lookup` returns the node last given to the key's partition, or `None`.
-pub fn keys_are_routed_to_their_node(property: &mut PropertyRunner<Script>) -> Verdict {
-    let mut fixed: Vec<_> = RELATED_NODES
-        .map(|(one, other)| {
-            vec![
-                router(vec![0]),
-                lookup(1),
-                routing(0, one),
-                routing(1, one),
-                lookup(1),
-                routing(1, other),
-                lookup(1),
-                lookup(-1),
-                routing(1, one),
-                lookup(1),
-            ]
-        })
-        .into();
-    let lookups = [i64::MIN, 0, 128, 512, 1 << 32, i64::MAX].map(lookup);
-    fixed.push(large_router(MANY_PARTITIONS, &lookups));
-    let scripts = routing_scripts((-5..=5_i64).prop_map(|key| lookup(2 * key)));
-
-    let without_a_route = [router(vec![0]), lookup(1)];
-    let verdict = property.tolerating_panics(&[without_a_route], |property| {
-        property
-            .cases(64)
-            .forall(scripts.prop_map(with_partition_queries), follows_routes)
-            .and_then(|| property.every(fixed.into_iter().map(with_partition_queries), follows_routes))
-    });
-    let burst = large_router(BURST.into(), &[i64::MIN, BURST.into(), i64::MAX].map(lookup));
-    verdict.and_then(|| property.burst(&with_partition_queries(burst), follows_routes))
-}
-
 /// R10: `all_nodes` lists each node that has a partition exactly once.
 pub fn all_nodes_lists_each_routed_node_once(property: &mut PropertyRunner<Script>) -> Verdict {
-    let moved = vec![
+    let mut fixed = Vec::new();
+    for (node, similar_node) in RELATED_NODES {
+        let routes = [
+            routing(0, node),
+            routing(1, similar_node),
+            routing(2, node),
+            all_nodes(),
+        ];
+        let similar_names_are_merged = starting_with(router(vec![0, 5]), routes);
+        fixed.push(similar_names_are_merged);
+    }
+
+    let partitions_of_a_node_are_miscounted = vec![
         router(vec![0]),
         routing(0, 1),
         routing(0, 1),
@@ -128,142 +170,19 @@ pub fn all_nodes_lists_each_routed_node_once(property: &mut PropertyRunner<Scrip
         routing(1, 2),
         all_nodes(),
     ];
-    let verdict = property
-        .cases(64)
-        .forall(routing_scripts(Just(all_nodes())), matches_if_specified);
-    let related = RELATED_NODES.map(|(one, other)| {
-        vec![
-            router(vec![0, 5]),
-            routing(0, one),
-            routing(1, other),
-            routing(2, one),
-            all_nodes(),
-        ]
-    });
-    verdict
-        .and_then(|| property.every(related, matches_if_specified))
-        .and_then(|| {
-            property.every(
-                vec![moved, large_router(MANY_PARTITIONS, &[all_nodes()])],
-                matches_if_specified,
-            )
-        })
-}
+    let long_list_is_cut = large_router(MANY_PARTITIONS, &[all_nodes()]);
+    fixed.extend([partitions_of_a_node_are_miscounted, long_list_is_cut]);
 
-fn entry() -> impl Strategy<Value = (u32, u32, u32)> {
-    (0..4_u32, 0..3_u32, 0..4_u32)
-}
-
-fn local(query: impl Strategy<Value = Step>) -> impl Strategy<Value = Vec<Step>> {
-    let add = entry().prop_map(|(partition, key, value)| local_add(partition, key, value));
-    vec(prop_oneof![3 => add, 2 => query], 1..16)
-}
-
-/// Returns scripts that index one key in many partitions, then query it.
-pub fn large_indexes(add: fn(u32, u32, u32) -> Step, query: fn(u32) -> Step) -> Vec<Vec<Step>> {
-    let entry = |at: usize| add((at / 2) as u32, 0, (at % 2) as u32);
-    long_lengths(257)
-        .map(|length| (0..length).map(entry).chain([query(0)]).collect())
-        .chain([[dense_entries(add), vec![query(1), query(0)]].concat()])
-        .collect()
-}
-
-/// R11: `LocalSecondaryIndex::query` returns the key's entries from all partitions.
-pub fn local_index_query_covers_all_partitions(property: &mut PropertyRunner<Script>) -> Verdict {
-    let verdict = property
-        .cases(48)
-        .forall(local((0..3_u32).prop_map(local_query)), matches_reference);
-    verdict.and_then(|| property.every(large_indexes(local_add, local_query), matches_reference))
-}
-
-/// R11, R13: `query_partition` returns the key's entries from that partition only.
-pub fn query_partition_returns_only_that_partition(property: &mut PropertyRunner<Script>) -> Verdict {
-    let fixed = [
-        dense_entries(local_add),
-        vec![local_part(PAST_16_BITS, 1), local_part(256, 0), local_part(0, 0)],
-    ];
-    let query = entry().prop_map(|(partition, key, _)| local_part(partition, key));
-    property
-        .cases(48)
-        .forall(local(query), matches_reference)
-        .and_then(|| property.every(vec![fixed.concat()], matches_reference))
-}
-
-/// R11: `GlobalSecondaryIndex::query` returns each entry of the key with its partition.
-pub fn global_index_query_returns_values_with_partitions(property: &mut PropertyRunner<Script>) -> Verdict {
-    let add = entry().prop_map(|(partition, key, value)| global_add(partition, key, value));
-    let step = prop_oneof![3 => add, 2 => (0..3_u32).prop_map(global_query)];
-    let verdict = property.cases(48).forall(vec(step, 1..16), matches_reference);
-    verdict.and_then(|| property.every(large_indexes(global_add, global_query), matches_reference))
-}
-
-/// R11, R13: `remove` removes exactly that entry and returns whether it was there.
-pub fn index_remove_deletes_the_entry_and_reports_it(property: &mut PropertyRunner<Script>) -> Verdict {
-    let history = |add: fn(u32, u32, u32) -> Step, remove: fn(u32, u32, u32) -> Step, query: fn(u32) -> Step| {
-        let reuse = vec![
-            add(0, 0, 0),
-            add(0, 1, 0),
-            remove(0, 0, 0),
-            remove(0, 0, 0),
-            query(1),
-            add(0, 0, 0),
-            query(0),
-            remove(0, 0, 0),
-            query(0),
-        ];
-        [
-            reuse,
-            [
-                dense_entries(add),
-                vec![
-                    remove(PAST_16_BITS, 1, 0),
-                    query(1),
-                    remove(0, 0, 256),
-                    remove(0, 0, 3),
-                    remove(0, 0, 255),
-                    add(2, 0, 0),
-                    add(1, 0, 0),
-                    add(0, 0, 3),
-                    remove(2, 0, 0),
-                    query(0),
-                ],
-            ]
-            .concat(),
-        ]
-    };
-    let fixed = [
-        history(local_add, local_remove, local_query),
-        history(global_add, global_remove, global_query),
-    ];
-    // Few distinct entries, so that removals often succeed.
-    let few = || (0..2_u32, 0..2_u32, 0..2_u32);
-    let both = |step: fn(u32, u32, u32) -> Step, other: fn(u32, u32, u32) -> Step| {
-        few().prop_map(move |(partition, key, value)| vec![step(partition, key, value), other(partition, key, value)])
-    };
-    let look = (0..2_u32).prop_map(|key| vec![local_query(key), global_query(key)]);
-    let steps = prop_oneof![4 => both(local_add, global_add), 3 => both(local_remove, global_remove), 2 => look];
-    let script = vec(steps, 2..16).prop_map(|steps| steps.concat());
     property
         .cases(64)
-        .forall(script, matches_reference)
-        .and_then(|| property.every(fixed.concat(), matches_reference))
+        .forall(histories(Just(all_nodes())), matches_if_specified)
+        .and_then(|| property.every(fixed, matches_if_specified))
 }
 
-/// Returns a script that routes `count` partitions to distinct nodes, followed by `queries`.
-fn large_router(count: u32, queries: &[Step]) -> Vec<Step> {
-    let routes = (0..count).map(|partition| routing(partition, partition));
-    [router((1..2 * i64::from(count) - 1).step_by(2).collect())]
-        .into_iter()
-        .chain(routes)
-        .chain(queries.iter().cloned())
-        .collect()
-}
-
-/// Returns entries whose partitions are equal in their low bits, and 257 entries in one partition.
-pub fn dense_entries(add: fn(u32, u32, u32) -> Step) -> Vec<Step> {
-    [0, 64, 256, PAST_16_BITS]
-        .into_iter()
-        .map(|partition| add(partition, 1, 0))
-        .chain((0..257).map(|value| add(0, 0, value)))
-        .collect()
+/// Compares with the reference, unless the script routes an unknown partition.
+fn matches_if_specified(case: &Case<'_, Script>) -> Result<(), Violation> {
+    if routes_unknown_partition(case) {
+        return Ok(());
+    }
+    matches_reference(case)
 }

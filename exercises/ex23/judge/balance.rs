@@ -1,0 +1,178 @@
+//! The balance of hash partitioning and consistent hashing, for any hash function.
+
+use std::collections::BTreeMap;
+
+use ex23_protocol::{Keys, Response, Script, Step, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation};
+
+use crate::judge::each_alone;
+use crate::judge::hashing::HUGE_COUNT;
+
+/// Keys that collide if a hash truncates them, decodes them as text or ignores the order of bytes.
+const PATTERNS: [Keys; 7] = [
+    Keys::Spaced(1 << 48),
+    Keys::Spaced((1 << 32) + 1),
+    Keys::Spaced(-1),
+    Keys::TwoBytes(b'a', b'A'),
+    Keys::TwoBytes(0xfe, 0xff),
+    Keys::TwoBytes(0x20, 0xa0),
+    Keys::LongPrefix,
+];
+
+/// Returns the tolerance on a share that a number of independent `draws` determine, as a fraction
+/// of the whole.
+///
+/// By Hoeffding's inequality, a deviation of `t` has probability below `2 exp(-2 n t²)`. With
+/// `2 n t² = 27`, fewer than one hash function in 10^9 fails any share checked here.
+pub(super) fn share_tolerance(draws: f64) -> f64 {
+    (27.0 / (2.0 * draws.max(1.0))).sqrt()
+}
+
+/// R3: each partition gets about the same number of keys, even if the keys follow a pattern.
+pub fn hash_partitioning_spreads_keys_evenly(property: &mut PropertyRunner<Script>) -> Verdict {
+    // The arguments are the number of partitions, the family of keys, and the number of keys.
+    let key_is_its_own_hash = hashed(7, Keys::Spaced(7), 4000);
+    let consecutive_keys_cluster = hashed(5, Keys::Spaced(1), 4000);
+    let names_cluster = hashed(7, Keys::Names, 4000);
+    let only_an_end_is_hashed = hashed(5, Keys::LongUrls, 1000);
+    let low_bits_are_constant = hashed(4, Keys::Spaced(1), 1000);
+    let hash_is_a_byte = hashed(601, Keys::Names, 300);
+    let hash_has_16_bits = hashed(HUGE_COUNT, Keys::Names, 300);
+
+    let mut scripts = each_alone([key_is_its_own_hash, consecutive_keys_cluster, names_cluster]);
+    scripts.push(vec![
+        only_an_end_is_hashed,
+        low_bits_are_constant,
+        hash_is_a_byte,
+        hash_has_16_bits,
+    ]);
+    scripts.push(PATTERNS.map(|keys| hashed(5, keys, 100)).into());
+    property.every(scripts, spreads_evenly)
+}
+
+/// R4: with many virtual nodes, each partition gets about the same number of keys.
+pub fn consistent_hashing_spreads_keys_evenly(property: &mut PropertyRunner<Script>) -> Verdict {
+    // The arguments are the numbers of partitions and of virtual nodes, the family of keys, and the
+    // number of keys.
+    let virtual_nodes_are_ignored = [4, 5].map(|partitions| ring_partitions(partitions, 500, Keys::Names, 2000));
+    let only_an_end_is_hashed = ring_partitions(4, 500, Keys::LongUrls, 300);
+    let consecutive_keys_cluster = ring_partitions(2, 256, Keys::Spaced(1), 300);
+    let spaced_keys_cluster = ring_partitions(2, 256, Keys::Spaced(1024), 300);
+    let partition_is_a_byte = ring_partitions(600, 2, Keys::Names, 200);
+
+    let mut scripts = each_alone(virtual_nodes_are_ignored);
+    scripts.push(vec![
+        only_an_end_is_hashed,
+        consecutive_keys_cluster,
+        spaced_keys_cluster,
+        partition_is_a_byte,
+    ]);
+    scripts.push(PATTERNS.map(|keys| ring_partitions(4, 64, keys, 60)).into());
+    property.every(scripts, spreads_evenly)
+}
+
+/// Requires that each step that places many keys gives each partition about the same number.
+fn spreads_evenly(case: &Case<'_, Script>) -> Result<(), Violation> {
+    for (at, step, response) in case.steps() {
+        if let Some(spread) = Spread::of(step, response) {
+            spread.check(at)?;
+        }
+    }
+    Ok(())
+}
+
+/// The distribution of some keys over the partitions.
+struct Spread {
+    partitions: u32,
+    /// The number of keys in each partition that has any.
+    counts: BTreeMap<u32, u16>,
+    /// The number of keys.
+    keys: f64,
+    /// The number of independent draws that would give shares with the same variance.
+    draws: f64,
+}
+
+impl Spread {
+    /// Returns the distribution in the response to a step that places many keys.
+    fn of(step: &Step, response: &Response) -> Option<Self> {
+        match (step, response) {
+            (&Step::hashed { partitions, count, .. }, Response::hashed(counts)) => Some(Self {
+                partitions,
+                counts: counts.clone(),
+                keys: count.into(),
+                draws: count.into(),
+            }),
+            (
+                &Step::ring_partitions {
+                    partitions,
+                    virtual_nodes,
+                    count,
+                    ..
+                },
+                Response::ring_partitions(placement),
+            ) => {
+                let mut counts = BTreeMap::new();
+                for &partition in placement {
+                    *counts.entry(partition).or_default() += 1;
+                }
+
+                // Arc lengths deviate no more than independent draws do (Marchal and Arbel, 2017),
+                // and the variances due to points and keys add up.
+                let points = f64::from(partitions) * f64::from(virtual_nodes);
+                let keys = f64::from(count);
+                let draws = points * keys / (points + keys);
+                Some(Self {
+                    partitions,
+                    counts,
+                    keys,
+                    draws,
+                })
+            }
+            _ => None,
+        }
+    }
+
+    /// Requires that all keys are in existing partitions, and that each partition has about its
+    /// share. Many partitions are compared as two halves, because each has too few keys of its own.
+    fn check(&self, at: usize) -> Result<(), Violation> {
+        const MOST_COMPARED_SINGLY: u32 = 16;
+
+        let partitions = self.partitions;
+        if let Some((unknown, _)) = self.counts.range(partitions.max(1)..).next() {
+            return Err(Violation::new(
+                at,
+                format!("partitions below {partitions}"),
+                format!("partition {unknown}"),
+            ));
+        }
+
+        let group_size = if partitions > MOST_COMPARED_SINGLY {
+            partitions.div_ceil(2)
+        } else {
+            1
+        };
+        for start in (0..partitions).step_by(group_size as usize) {
+            let end = partitions.min(start + group_size);
+            self.check_group(at, start, end)?;
+        }
+        Ok(())
+    }
+
+    /// Requires that the partitions `start..end` together have about their share of the keys.
+    fn check_group(&self, at: usize, start: u32, end: u32) -> Result<(), Violation> {
+        let actual: f64 = self.counts.range(start..end).map(|(_, count)| f64::from(*count)).sum();
+        let share = self.keys * f64::from(end - start) / f64::from(self.partitions);
+        let slack = self.keys * share_tolerance(self.draws);
+        if (actual - share).abs() <= slack {
+            return Ok(());
+        }
+
+        let group = if end - start == 1 {
+            format!("partition {start}")
+        } else {
+            format!("partitions {start}..{end}")
+        };
+        let expected = format!("{share:.0} ± {slack:.0} of {} keys in {group}", self.keys);
+        Err(Violation::new(at, expected, format!("{actual} keys")))
+    }
+}

@@ -1,0 +1,288 @@
+//! The properties of rebalancing plans. Each executes a plan and inspects the resulting placement.
+
+use std::collections::BTreeMap;
+
+use ex23_protocol::{Move, Response, Script, Step, distinct, node_names, placement};
+use judge::{Case, Violation, ensure};
+
+use crate::judge::balance::share_tolerance;
+
+/// The number of partitions by node, including empty target nodes.
+type Counts = BTreeMap<String, usize>;
+
+/// A call of `plan_rebalance` and its result.
+struct Plan {
+    /// The index of the step.
+    at: usize,
+    /// The ID and the node of each partition, before the plan.
+    current: Vec<(u32, String)>,
+    /// The target nodes.
+    nodes: Vec<String>,
+    /// The capacity of each target node.
+    capacities: Vec<usize>,
+    /// The returned moves, sorted by partition.
+    moves: Vec<Move>,
+}
+
+/// Returns the plans in the responses of `case`.
+fn plans(case: &Case<'_, Script>) -> Vec<Plan> {
+    let mut plans = Vec::new();
+    for (at, step, response) in case.steps() {
+        let (Response::plan(moves) | Response::plan_by_capacity(moves) | Response::plan_at_random(moves)) = response
+        else {
+            continue;
+        };
+
+        match step {
+            Step::plan { current, nodes, .. } => plans.push(Plan::new(at, current, nodes, &[], moves)),
+            Step::plan_by_capacity {
+                capacities,
+                current,
+                nodes,
+            } => plans.push(Plan::new(at, current, nodes, capacities, moves)),
+            &Step::plan_at_random { partitions, nodes } => {
+                let all_on_node_0 = vec![0; partitions.into()];
+                let nodes: Vec<u32> = (0..nodes).collect();
+                plans.push(Plan::new(at, &all_on_node_0, &nodes, &[], moves));
+            }
+            _ => {}
+        }
+    }
+    plans
+}
+
+impl Plan {
+    /// Converts the arguments of a step. A node without an element in `capacities` has capacity 1.
+    fn new(at: usize, current: &[u32], nodes: &[u32], capacities: &[u32], moves: &[Move]) -> Self {
+        let capacity = |number: u32| capacities.get(number as usize).copied().unwrap_or(1) as usize;
+        Self {
+            at,
+            current: placement(current),
+            nodes: node_names(nodes),
+            capacities: distinct(nodes).into_iter().map(capacity).collect(),
+            moves: moves.to_vec(),
+        }
+    }
+
+    /// Executes the moves, and returns the number of partitions on each node. Fails on an invalid
+    /// move.
+    fn execute(&self) -> Result<Counts, Violation> {
+        if let Some(pair) = self
+            .moves
+            .windows(2)
+            .find(|pair| pair[0].partition == pair[1].partition)
+        {
+            return Err(Violation::new(
+                self.at,
+                "at most one move per partition",
+                format!("{pair:?}"),
+            ));
+        }
+
+        let mut node_by_partition = BTreeMap::from_iter(self.current.clone());
+        for planned in &self.moves {
+            let Move { partition, from, to } = planned;
+            let invalid = |expected: &str| Violation::new(self.at, expected, format!("{planned:?}"));
+
+            let Some(holder) = node_by_partition.insert(*partition, to.clone()) else {
+                return Err(invalid("moves of existing partitions"));
+            };
+            ensure!(
+                holder == *from,
+                invalid(&format!("a move from {holder}, which has partition {partition}"))
+            );
+            ensure!(
+                to != from && self.nodes.contains(to),
+                invalid("a move to a different node of `nodes`")
+            );
+        }
+
+        let mut counts: Counts = self.nodes.iter().map(|name| (name.clone(), 0)).collect();
+        for name in node_by_partition.into_values() {
+            *counts.entry(name).or_default() += 1;
+        }
+        Ok(counts)
+    }
+
+    /// Requires that `counts` has no partition on a removed node, unless all nodes were removed.
+    fn check_removed_nodes(&self, counts: &Counts) -> Result<(), Violation> {
+        if self.nodes.is_empty() {
+            return Ok(());
+        }
+
+        for (name, count) in counts {
+            ensure!(
+                self.nodes.contains(name),
+                Violation::new(self.at, format!("no partition left on {name}"), format!("{count} left"))
+            );
+        }
+        Ok(())
+    }
+
+    /// Returns the fewest moves after which no two nodes differ by more than one partition.
+    fn fewest_moves(&self) -> usize {
+        if self.nodes.is_empty() {
+            return 0;
+        }
+
+        // Each node ends with `share` partitions, and `extras` of the nodes with one more.
+        let share = self.current.len() / self.nodes.len();
+        let mut extras = self.current.len() % self.nodes.len();
+
+        let mut staying = 0;
+        for name in &self.nodes {
+            let held = self.current.iter().filter(|(_, holder)| holder == name).count();
+            staying += held.min(share);
+            if held > share && extras > 0 {
+                staying += 1;
+                extras -= 1;
+            }
+        }
+        self.current.len() - staying
+    }
+
+    /// Requires that the nodes of `group` together hold about their share of a random placement.
+    fn check_random_share(&self, counts: &Counts, group: &[String]) -> Result<(), Violation> {
+        /// The share from which a node must not be empty. That has probability below `exp(-share)`.
+        const NEVER_EMPTY_SHARE: f64 = 30.0;
+
+        let partitions = self.current.len() as f64;
+        let held: usize = group.iter().map(|name| counts[name]).sum();
+        let share = partitions * group.len() as f64 / self.nodes.len() as f64;
+
+        let is_close = (held as f64 - share).abs() <= partitions * share_tolerance(partitions);
+        let is_left_out = held == 0 && share >= NEVER_EMPTY_SHARE;
+        if is_close && !is_left_out {
+            return Ok(());
+        }
+
+        let mut expected = format!("about {share:.0} partitions on {}", group[0]);
+        if group.len() > 1 {
+            expected += &format!(" and the next {} nodes", group.len() - 1);
+        }
+        Err(Violation::new(self.at, expected, format!("{held} partitions")))
+    }
+}
+
+/// Requires that the net effect of each plan can be executed, and leaves no partition on a removed
+/// node.
+pub(super) fn leaves_removed_nodes(case: &Case<'_, Script>) -> Result<(), Violation> {
+    for mut plan in plans(case) {
+        plan.moves = net_moves(&plan.moves);
+        let counts = plan.execute()?;
+        plan.check_removed_nodes(&counts)?;
+    }
+    Ok(())
+}
+
+/// Returns the net effect of `moves`, which are sorted by partition. A move to the same node or by
+/// way of another node loses nothing, so only the checks that are not critical reject it.
+fn net_moves(moves: &[Move]) -> Vec<Move> {
+    let mut net = Vec::new();
+    for moves_of_partition in moves.chunk_by(|left, right| left.partition == right.partition) {
+        let mut hops = moves_of_partition.to_vec();
+        while let Some((first, second)) = find_consecutive_hops(&hops) {
+            hops[first].to = hops[second].to.clone();
+            hops.remove(second);
+        }
+
+        hops.retain(|hop| hop.from != hop.to);
+        net.extend(hops);
+    }
+    net
+}
+
+/// Returns the indices of two different `hops`, of which the second starts where the first ends.
+fn find_consecutive_hops(hops: &[Move]) -> Option<(usize, usize)> {
+    for first in 0..hops.len() {
+        for second in 0..hops.len() {
+            if first != second && hops[first].to == hops[second].from {
+                return Some((first, second));
+            }
+        }
+    }
+    None
+}
+
+/// Requires that after each plan no two target nodes differ by more than one partition. A plan that
+/// leaves partitions on a removed node is skipped, because [`leaves_removed_nodes`] reports it.
+pub(super) fn balances_the_nodes(case: &Case<'_, Script>) -> Result<(), Violation> {
+    for plan in plans(case) {
+        let counts = plan.execute()?;
+        if plan.nodes.is_empty() || plan.check_removed_nodes(&counts).is_err() {
+            continue;
+        }
+
+        let least = counts.values().min().unwrap_or(&0);
+        let most = counts.values().max().unwrap_or(&0);
+        ensure!(
+            most - least <= 1,
+            Violation::new(
+                plan.at,
+                "partition counts that differ by at most 1",
+                format!("{least} to {most}: {counts:?}")
+            )
+        );
+    }
+    Ok(())
+}
+
+/// Requires that each plan has as many moves as the shortest plan that balances the nodes. A plan
+/// that leaves partitions on a removed node is skipped, because [`leaves_removed_nodes`] reports
+/// it.
+pub(super) fn has_the_fewest_moves(case: &Case<'_, Script>) -> Result<(), Violation> {
+    for plan in plans(case) {
+        let counts = plan.execute()?;
+        if plan.check_removed_nodes(&counts).is_err() {
+            continue;
+        }
+
+        let fewest = plan.fewest_moves();
+        let actual = plan.moves.len();
+        ensure!(
+            actual == fewest,
+            Violation::new(plan.at, format!("{fewest} moves"), format!("{actual} moves"))
+        );
+    }
+    Ok(())
+}
+
+/// Requires that after each plan every node has its capacity's share of the partitions, rounded up
+/// or down. The statement leaves a capacity of zero open.
+pub(super) fn shares_are_proportional(case: &Case<'_, Script>) -> Result<(), Violation> {
+    for plan in plans(case) {
+        let counts = plan.execute()?;
+        if plan.capacities.contains(&0) {
+            continue;
+        }
+        plan.check_removed_nodes(&counts)?;
+
+        let total_capacity: usize = plan.capacities.iter().sum();
+        for (name, capacity) in plan.nodes.iter().zip(&plan.capacities) {
+            let weighted = plan.current.len() * capacity;
+            let rounded_shares = weighted / total_capacity..=weighted.div_ceil(total_capacity);
+
+            let held = counts[name];
+            if !rounded_shares.contains(&held) {
+                let share = weighted as f64 / total_capacity as f64;
+                let expected = format!("{share:.2} partitions on {name}, rounded up or down");
+                return Err(Violation::new(plan.at, expected, format!("{held} partitions")));
+            }
+        }
+    }
+    Ok(())
+}
+
+/// Requires that after each plan every node, and each half of the nodes, has about an equal share.
+pub(super) fn spreads_at_random(case: &Case<'_, Script>) -> Result<(), Violation> {
+    for plan in plans(case) {
+        let counts = plan.execute()?;
+        plan.check_removed_nodes(&counts)?;
+
+        let half = plan.nodes.len().div_ceil(2).max(1);
+        for group in plan.nodes.chunks(1).chain(plan.nodes.chunks(half)) {
+            plan.check_random_share(&counts, group)?;
+        }
+    }
+    Ok(())
+}
