@@ -58,7 +58,8 @@ impl Runners<'_> {
     }
 
     /// Builds one program for both the hidden checks and the budgets, as far as they are selected.
-    /// If that fails, the hidden checks get a runner without the workloads, and there is no bench.
+    /// If that fails, the hidden checks get a runner without the workloads, and the caller must
+    /// build the bench separately.
     fn build_for(
         &self,
         has_hidden_checks: bool,

@@ -2,7 +2,7 @@
 //!
 //! A build waits only for the files that it writes. The locks are taken in this order:
 //!
-//! 1. The directory's `lock` is shared by all builds. Only `kit prune` takes that lock for itself.
+//! 1. The directory's `lock` is shared by all builds of kits. Only `kit prune` holds that lock alone.
 //! 2. An exercise's lock is held while the exercise's kit is built. A second grader that needs the
 //!    same kit therefore starts as soon as that kit is ready.
 //! 3. A [`Target`] is locked while cargo uses it. Most exercises without a judge need no cargo.
@@ -37,8 +37,8 @@ pub(super) struct Target {
 impl Target {
     /// Waits until no other grader uses the directory. The lock lasts until the file is closed.
     pub(super) fn lock(&self) -> Result<File, KitError> {
-        // A waiting grader holds the second lock. A grader that builds many kits must take that
-        // lock before each kit, and so cannot pass the waiting grader.
+        // The first waiting grader holds the lock `.next`. A grader that builds many kits must take
+        // `.next` before each kit, and so cannot pass the waiting grader.
         let _next_in_line = lock(self.directory.with_extension("next"))?;
         lock(self.directory.with_extension("lock"))
     }
