@@ -3,14 +3,17 @@
 mod averages;
 mod cluster;
 mod convergence;
+mod conversions;
 mod keys;
 mod members;
+mod rounds;
 
 use averages::Averages;
 use cluster::Cluster;
 use ex22::{GossipMessage, GossipProtocol};
 use ex22_protocol::{
-    AverageCall, Difference, Gossip, KeyCall, MemberCall, Message, Mode, Node, Own, Pairs, Record, Replica, Update,
+    AverageCall, Comparison, DEFAULT_FANOUT, Defaults, Difference, Gossip, KeyCall, KeyState, MemberCall, Message,
+    Mode, Node, Own, Pairs, PausedExchange, Record, Replica, Round, Shares, Update,
 };
 use keys::Keys;
 use runner::aio::{Boxed, Flavor, Runtime};
@@ -51,38 +54,45 @@ fn wait<T>(runtime: &Runtime, call: impl Future<Output = T>) -> T {
     output.expect("deadlock: the call waits for a lock that is never released")
 }
 
-/// Compiled once for all calls.
+/// Runs `call` until it finishes or deadlocks. The box lets this be compiled once for all calls.
 fn drive(runtime: &Runtime, call: Boxed<'_>) {
     let _ = runtime.block_on(async { timeout(FOR_EVER, call).await });
 }
 
+/// Returns the single node with the runtime for its calls. Creates the node if no step has done so.
+fn single_node(driver: &mut Driver) -> (&Runtime, &mut GossipProtocol) {
+    let Driver { runtime, node, .. } = driver;
+    let node = node.get_or_insert_with(|| members::create_node(runtime, Mode::PushPull, DEFAULT_FANOUT));
+    (runtime, node)
+}
+
 impl Gossip for Driver {
-    fn new_node(&mut self, mode: Mode) -> (u64, u32, Mode, u32) {
+    fn new_node(&mut self, mode: Mode) -> Defaults {
         members::new_node(self, mode)
     }
 
     fn node(&mut self, mode: Mode, fanout: u16) {
-        self.node = Some(members::node(&self.runtime, mode, fanout));
+        self.node = Some(members::create_node(&self.runtime, mode, fanout));
     }
 
     fn announce(&mut self, port: u16) {
         members::announce(self, port);
     }
 
-    fn receive(&mut self, news: Vec<Update>) {
-        members::push(self, news);
+    fn receive(&mut self, updates: Vec<Update>) {
+        members::push(self, updates);
     }
 
-    fn push(&mut self, news: Vec<Update>) -> Message {
-        members::push(self, news)
+    fn push(&mut self, updates: Vec<Update>) -> Message {
+        members::push(self, updates)
     }
 
     fn pull(&mut self) -> Message {
         members::pull(self)
     }
 
-    fn push_pull(&mut self, news: Vec<Update>) -> Message {
-        members::push_pull(self, news)
+    fn push_pull(&mut self, updates: Vec<Update>) -> Message {
+        members::push_pull(self, updates)
     }
 
     fn members(&mut self) -> Vec<Update> {
@@ -94,23 +104,23 @@ impl Gossip for Driver {
     }
 
     fn peers(&mut self) -> Vec<Node> {
-        members::peers(self)
+        rounds::peers(self)
     }
 
     fn draws(&mut self, times: u16) -> Vec<(Node, u32)> {
-        members::draws(self, times)
+        rounds::draws(self, times)
     }
 
-    fn round(&mut self) -> (Vec<Message>, bool) {
-        members::round(self)
+    fn round(&mut self) -> Round<Message> {
+        rounds::round(self)
     }
 
-    fn round_in_a_task(&mut self) -> (Vec<Message>, bool) {
-        members::round_in_a_task(self)
+    fn round_in_a_task(&mut self) -> Round<Message> {
+        rounds::round_in_a_task(self)
     }
 
-    fn addressed_round(&mut self) -> (Vec<(Node, Message)>, bool) {
-        members::addressed_round(self)
+    fn addressed_round(&mut self) -> Round<(Node, Message)> {
+        rounds::addressed_round(self)
     }
 
     fn advance(&mut self, millis: u64) {
@@ -126,7 +136,7 @@ impl Gossip for Driver {
         members::detect(self, timeout);
     }
 
-    fn agree(&mut self, more: u16, difference: Difference) -> (bool, bool) {
+    fn agree(&mut self, more: u16, difference: Difference) -> Comparison {
         convergence::agree(&self.runtime, more, difference)
     }
 
@@ -166,9 +176,9 @@ impl Gossip for Driver {
         wait(&self.runtime, cluster.until_dead(node, timeout))
     }
 
-    fn tell(&mut self, node: Node, news: Vec<Update>) {
+    fn tell(&mut self, node: Node, updates: Vec<Update>) {
         let cluster = self.cluster.get_or_insert_with(Cluster::empty);
-        wait(&self.runtime, cluster.tell(node, news));
+        wait(&self.runtime, cluster.tell(node, updates));
     }
 
     fn relocate(&mut self, node: Node, port: u16) {
@@ -181,87 +191,85 @@ impl Gossip for Driver {
         wait(&self.runtime, cluster.settle())
     }
 
-    fn race_members(&mut self, a: MemberCall, b: MemberCall, schedule: Schedule) -> Raced<()> {
-        members::race(self, a, b, schedule)
+    fn race_members(&mut self, first: MemberCall, second: MemberCall, schedule: Schedule) -> Raced<()> {
+        members::race(self, first, second, schedule)
     }
 
-    fn race_averages(&mut self, a: AverageCall, b: AverageCall, schedule: Schedule) -> Raced<()> {
-        self.averages.race(&self.runtime, a, b, schedule)
+    fn race_averages(&mut self, first: AverageCall, second: AverageCall, schedule: Schedule) -> Raced<()> {
+        self.averages.race(&self.runtime, first, second, schedule)
     }
 
-    fn race_keys(&mut self, a: KeyCall, b: KeyCall, schedule: Schedule) -> Raced<()> {
-        self.keys.race(&self.runtime, a, b, schedule)
+    fn race_keys(&mut self, first: KeyCall, second: KeyCall, schedule: Schedule) -> Raced<()> {
+        self.keys.race(&self.runtime, first, second, schedule)
     }
 
-    fn value(&mut self, n: Node, value: f64) {
-        self.averages.value(n, value);
+    fn value(&mut self, node: Node, value: f64) {
+        self.averages.value(node, value);
     }
 
-    fn weighted(&mut self, n: Node, value: f64, weight: f64) {
-        self.averages.value(n, value);
-        wait(&self.runtime, self.averages.weigh(n, value, weight));
+    fn weighted(&mut self, node: Node, value: f64, weight: f64) {
+        self.averages.value(node, value);
+        wait(&self.runtime, self.averages.weigh(node, value, weight));
     }
 
-    fn exchange(&mut self, n: Node, peer: Node) {
-        wait(&self.runtime, self.averages.exchange(n, peer));
+    fn exchange(&mut self, node: Node, peer: Node) {
+        wait(&self.runtime, self.averages.exchange(node, peer));
     }
 
-    fn exchange_with_itself(&mut self, n: Node) -> bool {
+    fn exchange_with_itself(&mut self, node: Node) -> bool {
         let mut has_finished = false;
         let exchange = async {
-            self.averages.exchange(n, n).await;
+            self.averages.exchange(node, node).await;
             has_finished = true;
         };
         drive(&self.runtime, Box::pin(exchange));
         has_finished
     }
 
-    fn together(&mut self, exchanges: Vec<(Node, Node, u16)>) {
+    fn together(&mut self, exchanges: Vec<PausedExchange>) {
         wait(&self.runtime, self.averages.together(exchanges));
     }
 
-    fn average(&mut self, n: Node) -> f64 {
-        wait(&self.runtime, self.averages.average(n))
+    fn average(&mut self, node: Node) -> f64 {
+        wait(&self.runtime, self.averages.average(node))
     }
 
-    fn change(&mut self, n: Node, value: f64) {
-        wait(&self.runtime, self.averages.change(n, value));
+    fn change(&mut self, node: Node, value: f64) {
+        wait(&self.runtime, self.averages.change(node, value));
     }
 
-    fn set(&mut self, c: Replica, key: u8, value: u8) {
-        wait(&self.runtime, self.keys.set(c, key, value));
+    fn set(&mut self, replica: Replica, key: u8, value: u8) {
+        wait(&self.runtime, self.keys.set(replica, key, value));
     }
 
-    fn own_keys(&mut self, c: Replica) -> Option<Vec<(String, String)>> {
-        wait(&self.runtime, self.keys.own(c))
+    fn own_keys(&mut self, replica: Replica) -> Option<Pairs> {
+        wait(&self.runtime, self.keys.own(replica))
     }
 
-    fn keys(&mut self, c: Replica) -> Vec<(Replica, Vec<(String, String)>)> {
-        wait(&self.runtime, self.keys.all(c))
+    fn keys(&mut self, replica: Replica) -> Vec<(Replica, Pairs)> {
+        wait(&self.runtime, self.keys.all(replica))
     }
 
-    fn versions(&mut self, c: Replica) -> Vec<(Replica, u64)> {
-        wait(&self.runtime, self.keys.versions(c))
+    fn versions(&mut self, replica: Replica) -> Vec<(Replica, u64)> {
+        wait(&self.runtime, self.keys.versions(replica))
     }
 
-    fn merge(&mut self, c: Replica, other: Replica) {
-        wait(&self.runtime, self.keys.merge(c, other));
+    fn merge(&mut self, replica: Replica, other: Replica) {
+        wait(&self.runtime, self.keys.merge(replica, other));
     }
 
-    fn copy(&mut self, c: Replica, copy: Replica) {
-        wait(&self.runtime, self.keys.copy(c, copy));
+    fn copy(&mut self, replica: Replica, copy: Replica) {
+        wait(&self.runtime, self.keys.copy(replica, copy));
     }
 
     fn set_fanout(&mut self, fanout: u16) {
-        members::of(self);
-        if let Some(node) = &mut self.node {
-            node.fanout = usize::from(fanout);
-        }
+        let (_, node) = single_node(self);
+        node.fanout = usize::from(fanout);
     }
 
     fn push_records(&mut self, records: Vec<Record>) {
-        let (runtime, node) = members::of(self);
-        wait(runtime, node.handle_data(members::push_of(records)));
+        let (runtime, node) = single_node(self);
+        wait(runtime, node.handle_data(conversions::push_of_records(records)));
     }
 
     fn records(&mut self) -> Vec<Record> {
@@ -269,14 +277,17 @@ impl Gossip for Driver {
     }
 
     fn pull_has_own(&mut self) -> bool {
-        let (runtime, node) = members::of(self);
-        let reply = wait(runtime, node.handle_data(GossipMessage::Pull));
-        matches!(reply, GossipMessage::Push(members) if members.iter().any(|member| member.id == "n0"))
+        let (runtime, node) = single_node(self);
+        match wait(runtime, node.handle_data(GossipMessage::Pull)) {
+            GossipMessage::Push(members) => conversions::own_entry(&members).is_some(),
+            _ => false,
+        }
     }
 
     fn futures_are_send(&mut self) {
         fn require_send(_: impl Send) {}
-        let (_, node) = members::of(self);
+
+        let (_, node) = single_node(self);
         require_send((
             node.announce(String::new()),
             node.handle_data(GossipMessage::Pull),
@@ -286,27 +297,27 @@ impl Gossip for Driver {
         ));
     }
 
-    fn compare(&mut self, one: Vec<Record>, other: Vec<Record>) -> (bool, bool) {
+    fn compare(&mut self, one: Vec<Record>, other: Vec<Record>) -> Comparison {
         wait(&self.runtime, convergence::compare(one, other))
     }
 
-    fn compare_after_move(&mut self) -> (bool, bool, bool) {
+    fn compare_after_move(&mut self) -> (Comparison, bool) {
         wait(&self.runtime, convergence::compare_after_move())
     }
 
-    fn shares(&mut self, n: Node) -> (f64, f64, f64) {
-        wait(&self.runtime, self.averages.shares(n))
+    fn shares(&mut self, node: Node) -> Shares {
+        wait(&self.runtime, self.averages.shares(node))
     }
 
-    fn set_text(&mut self, c: Replica, key: String, value: String) {
-        wait(&self.runtime, self.keys.set_text(c, key, value));
+    fn set_text(&mut self, replica: Replica, key: String, value: String) {
+        wait(&self.runtime, self.keys.set_text(replica, key, value));
     }
 
-    fn merge_nodes(&mut self, c: Replica, nodes: Vec<(String, u64, Pairs)>) {
-        wait(&self.runtime, self.keys.merge_nodes(c, nodes));
+    fn merge_nodes(&mut self, replica: Replica, nodes: Vec<KeyState>) {
+        wait(&self.runtime, self.keys.merge_nodes(replica, nodes));
     }
 
-    fn other_nodes(&mut self, c: Replica) -> Vec<(String, u64, Pairs)> {
-        wait(&self.runtime, self.keys.other_nodes(c))
+    fn other_nodes(&mut self, replica: Replica) -> Vec<KeyState> {
+        wait(&self.runtime, self.keys.other_nodes(replica))
     }
 }

@@ -1,55 +1,45 @@
 //! The hidden checks of EX22: membership, rounds, failure detection, clusters, averages and keys.
 //!
 //! Ordinary checks compare responses with the reference's. Critical checks test invariants, and
-//! accept late or cautious answers. `notes.md` explains the checks of random choices and of locks.
+//! accept late or cautious answers. Each fixed script is named after the mistake that it catches.
+//! `notes.md` explains the checks of random choices and of locks.
 
+mod agreement;
 mod averages;
 mod cluster;
+mod convergence;
 mod failure_detection;
-mod fixed;
+mod key_scripts;
 mod keys;
-mod member_table;
-mod members;
+mod member_model;
+mod member_safety;
+mod own_entry;
+mod peers;
+mod precedence;
 mod progress;
+mod replies;
 mod rounds;
+mod share_model;
+mod totals;
+mod updates;
 
-use ex22_protocol::{Node, Script, State, Update};
-use proptest::prelude::*;
-use proptest::{collection::vec, sample::select};
+use ex22_protocol::{Mode, Node, Script};
 
 judge::main!(crate::driver::Driver);
 
-/// The port that a node announces first, and the one that it moves to.
+/// The port that a node announces first.
 const PORT: u16 = 7000;
+/// The port that a node moves to.
 const NEXT_PORT: u16 = 7001;
 
-/// Generates a node other than `n0`.
-fn other() -> impl Strategy<Value = Node> {
-    1..6_u16
-}
+const MODES: [Mode; 3] = [Mode::Push, Mode::Pull, Mode::PushPull];
 
-fn any_state() -> impl Strategy<Value = State> {
-    select(vec![State::Alive, State::Suspect, State::Dead])
-}
+/// More members or keys than one byte can count.
+const PAST_U8: Node = 257;
+/// More members or keys than a batch of 1024 holds.
+const PAST_A_BATCH: Node = 1025;
+/// A time in milliseconds that 32 bits cannot hold.
+const PAST_U32_MS: u64 = 1 << 32;
 
-/// Generates updates whose state follows from their heartbeat. Ties have their own check.
-fn some_updates() -> impl Strategy<Value = Vec<Update>> {
-    let news = (other(), 0..12_u64).prop_map(|(node, heartbeat)| Update {
-        node,
-        heartbeat,
-        state: match heartbeat % 4 {
-            2 => State::Suspect,
-            3 => State::Dead,
-            _ => State::Alive,
-        },
-    });
-    vec(news, 0..6)
-}
-
-fn alive(node: Node, heartbeat: u64) -> Update {
-    Update {
-        node,
-        heartbeat,
-        state: State::Alive,
-    }
-}
+/// The tolerance in milliseconds: each of two clock readings may be rounded down.
+const ROUNDING_MS: u64 = 2;

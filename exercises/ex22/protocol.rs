@@ -35,6 +35,9 @@ pub struct Record {
 /// The single node under test.
 pub const SELF: Node = 0;
 
+/// The fan-out of a new node (R1).
+pub const DEFAULT_FANOUT: u16 = 3;
+
 /// The time between two rounds, in milliseconds.
 pub const INTERVAL: u64 = 1000;
 
@@ -99,6 +102,70 @@ pub struct Own {
     pub port: u16,
 }
 
+/// The state of a node that `new` has just created.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Defaults {
+    /// `gossip_interval`, in milliseconds.
+    pub interval_ms: u64,
+    /// `fanout`.
+    pub fanout: u32,
+    /// `mode`.
+    pub mode: Mode,
+    /// The number of known members.
+    pub members: u32,
+}
+
+/// The result of a round of the single node.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Round<M> {
+    /// The messages.
+    pub messages: Vec<M>,
+    /// Whether each list of members has a higher heartbeat of `n0` than before the round.
+    pub carries_new_heartbeat: bool,
+}
+
+/// The results of `check_convergence` on the nodes `a` and `b`.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Comparison {
+    /// `a.check_convergence(&b)`.
+    pub a_with_b: bool,
+    /// `b.check_convergence(&a)`.
+    pub b_with_a: bool,
+}
+
+/// The public numbers of an `AggregateGossip`.
+#[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
+pub struct Shares {
+    /// `estimate`.
+    pub estimate: f64,
+    /// `weight`.
+    pub weight: f64,
+    /// `local_value`.
+    pub local_value: f64,
+}
+
+/// An exchange in a task that yields once.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PausedExchange {
+    /// The node on which `exchange` is called.
+    pub node: Node,
+    /// The argument of `exchange`.
+    pub peer: Node,
+    /// The number of the lock at which the task yields, counted from 1, or 0 for no lock.
+    pub pause_at_lock: u16,
+}
+
+/// A `NodeState`.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct KeyState {
+    /// The name of the node that wrote the keys.
+    pub id: String,
+    /// The version of the keys.
+    pub version: u64,
+    /// The keys and their values.
+    pub keys: Pairs,
+}
+
 /// The difference between the member tables of two nodes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Difference {
@@ -127,8 +194,14 @@ pub enum Difference {
 pub enum MemberCall {
     /// Delivers a `Push`.
     Push(Vec<Update>),
+    /// Delivers a `PushPull`.
+    PushPull(Vec<Update>),
+    /// Delivers a `Pull`.
+    Pull,
     /// Calls `gossip_round`.
     Round,
+    /// Calls `gossip_to_peers`.
+    AddressedRound,
     /// Calls `announce` with this port.
     Announce(u16),
     /// Calls `detect_failures` with this timeout.
@@ -156,55 +229,67 @@ pub enum KeyCall {
 /// The rounds after which a cluster that still disagrees is taken never to converge.
 pub const SETTLING_ROUNDS: u32 = 100;
 
-/// Returns 4 log2 n + 4, the bound in rounds of R10.
-pub fn rounds(nodes: u64) -> u64 {
-    4 * u64::from(nodes.max(1).next_power_of_two().trailing_zeros()) + 4
+/// Returns 4 log2 n + 4 for n `nodes`, with the logarithm rounded up: the bound in rounds of R10.
+pub fn spreading_rounds(nodes: u64) -> u64 {
+    let log2 = nodes.max(1).next_power_of_two().trailing_zeros();
+    4 * u64::from(log2) + 4
 }
 
 /// Returns the rounds until a stopped node must be `Dead` for all: its last heartbeat spreads, then
 /// twice the timeout passes.
 pub fn detection_rounds(nodes: u64, timeout: u64) -> u64 {
-    rounds(nodes) + (2 * timeout).div_ceil(INTERVAL) + 1
+    spreading_rounds(nodes) + (2 * timeout).div_ceil(INTERVAL) + 1
 }
 
 /// Declares the nodes that the driver creates when a script first mentions them.
 fn implicit_setup(script: &[Step]) -> Vec<String> {
-    let mut lines = Vec::new();
-    // Clusters and updates also call their nodes `n1` and so on.
-    if script.iter().any(|step| {
+    const LAST_AVERAGING_NODE: Node = 10;
+    const REPLICAS: Replica = 100;
+
+    let uses_averages = script.iter().any(|step| {
         matches!(
             step,
             Step::average { .. } | Step::shares { .. } | Step::exchange { .. } | Step::together { .. }
         )
-    }) {
-        lines.extend((0..=10).map(|n| format!("let n{n} = AggregateGossip::new(\"n{n}\".into(), 0.0);")));
-    } else if !script
+    });
+    let has_cluster = script
         .iter()
-        .any(|step| matches!(step, Step::cluster { .. } | Step::seeded { .. }))
-    {
-        lines.push(steps::node(Mode::PushPull, 3).to_string());
-        lines.extend((0..100).map(|c| format!("let c{c} = ChitchatCluster::new(\"n{c}\".into());")));
+        .any(|step| matches!(step, Step::cluster { .. } | Step::seeded { .. }));
+
+    // Clusters and updates also call their nodes `n1` and so on, so not all lines always apply.
+    let mut lines = Vec::new();
+    if uses_averages {
+        for node in 0..=LAST_AVERAGING_NODE {
+            lines.push(format!("let n{node} = AggregateGossip::new(\"n{node}\".into(), 0.0);"));
+        }
+    } else if !has_cluster {
+        lines.push(steps::node(Mode::PushPull, DEFAULT_FANOUT).to_string());
+        for replica in 0..REPLICAS {
+            lines.push(format!("let c{replica} = ChitchatCluster::new(\"n{replica}\".into());"));
+        }
     }
-    runner::default_setup(script, &Vec::from_iter(lines.iter().map(String::as_str)))
+
+    let lines: Vec<&str> = lines.iter().map(String::as_str).collect();
+    runner::default_setup(script, &lines)
 }
 
 runner::protocol! {
     /// Steps on a single node, pairs of nodes, a cluster, averages and keys.
     pub trait Gossip {
-        /// The interval, the fan-out and the mode of a new node, and how many members it knows.
-        fn new_node(mode: Mode) -> (u64, u32, Mode, u32) => "GossipProtocol::new(\"n0\".into(), GossipMode::{mode:?}) /* interval in ms, fanout, mode, members */";
+        /// Creates a node, and returns its settings.
+        fn new_node(mode: Mode) -> Defaults => "GossipProtocol::new(\"n0\".into(), GossipMode::{mode:?})";
         /// Replaces the single node.
         fn node(mode: Mode, fanout: u16) => "let mut node = GossipProtocol::new(\"n0\".into(), GossipMode::{mode:?}); node.fanout = {fanout};";
         /// Calls `announce`.
         fn announce(port: u16) => "node.announce(\"127.0.0.1:{port}\".into()).await;";
         /// Delivers a `Push` and ignores the reply.
-        fn receive(news: Vec<Update>) => "node.handle_data(GossipMessage::Push(/* {news:?} */)).await;";
+        fn receive(updates: Vec<Update>) => "node.handle_data(GossipMessage::Push(/* {updates:?} */)).await;";
         /// Delivers a `Push`.
-        fn push(news: Vec<Update>) -> Message => "node.handle_data(GossipMessage::Push(/* {news:?} */)).await";
+        fn push(updates: Vec<Update>) -> Message => "node.handle_data(GossipMessage::Push(/* {updates:?} */)).await";
         /// Delivers a `Pull`.
         fn pull() -> Message => "node.handle_data(GossipMessage::Pull).await";
         /// Delivers a `PushPull`.
-        fn push_pull(news: Vec<Update>) -> Message => "node.handle_data(GossipMessage::PushPull(/* {news:?} */)).await";
+        fn push_pull(updates: Vec<Update>) -> Message => "node.handle_data(GossipMessage::PushPull(/* {updates:?} */)).await";
         /// Returns the other members, sorted.
         fn members() -> Vec<Update> => "/* without n0 */ node.members().await";
         /// Returns the node's own entry.
@@ -213,12 +298,12 @@ runner::protocol! {
         fn peers() -> Vec<Node> => "node.select_peers().await";
         /// Counts how often each peer is selected.
         fn draws(times: u16) -> Vec<(Node, u32)> => "/* {times} times */ node.select_peers().await";
-        /// Returns the messages of a round, and whether they carry the node's new heartbeat.
-        fn round() -> (Vec<Message>, bool) => "node.gossip_round().await /* and: is the heartbeat of n0 in them new? */";
+        /// Calls `gossip_round`.
+        fn round() -> Round<Message> => "node.gossip_round().await";
         /// Like `round`, in a spawned task.
-        fn round_in_a_task() -> (Vec<Message>, bool) => "tokio::spawn(async move {{ node.gossip_round().await }}).await /* and: is the heartbeat of n0 in them new? */";
+        fn round_in_a_task() -> Round<Message> => "tokio::spawn(async move {{ node.gossip_round().await }}).await";
         /// Like `round`, with the recipients, sorted.
-        fn addressed_round() -> (Vec<(Node, Message)>, bool) => "node.gossip_to_peers().await /* and: is the heartbeat of n0 in them new? */";
+        fn addressed_round() -> Round<(Node, Message)> => "node.gossip_to_peers().await";
         /// Time passes.
         fn advance(millis: u64) => "tokio::time::advance(Duration::from_millis({millis})).await;";
         /// Returns the `last_seen` of the other members, sorted.
@@ -236,16 +321,16 @@ runner::protocol! {
         /// Calls `detect_failures`.
         fn detect(timeout: u64) => "node.detect_failures(Duration::from_millis({timeout})).await;";
         /// Makes two calls on two threads.
-        fn race_members(a: MemberCall, b: MemberCall, schedule: Schedule) -> Raced<()> => "race(|| {a}, || {b});";
+        fn race_members(first: MemberCall, second: MemberCall, schedule: Schedule) -> Raced<()> => "race(|| {first}, || {second});";
 
         /// Calls `check_convergence` in both directions.
-        fn agree(more: u16, difference: Difference) -> (bool, bool) => {
+        fn agree(more: u16, difference: Difference) -> Comparison => {
             format!("/* both know n1 and {more} more; difference: {difference:?} */ (a.check_convergence(&b).await, b.check_convergence(&a).await)")
         };
         /// Compares two nodes that received these records, in both directions.
-        fn compare(one: Vec<Record>, other: Vec<Record>) -> (bool, bool) => "/* a knows {one:?}, b knows {other:?} */ (a.check_convergence(&b).await, b.check_convergence(&a).await)";
+        fn compare(one: Vec<Record>, other: Vec<Record>) -> Comparison => "/* a knows {one:?}, b knows {other:?} */ (a.check_convergence(&b).await, b.check_convergence(&a).await)";
         /// Compares a node that has moved with one that has its old entry, and with itself.
-        fn compare_after_move() -> (bool, bool, bool) => "/* b has the old address of a */ (a.check_convergence(&b).await, b.check_convergence(&a).await, a.check_convergence(&a).await)";
+        fn compare_after_move() -> (Comparison, bool) => "/* b has the old address of a */ (a.check_convergence(&b).await, b.check_convergence(&a).await, a.check_convergence(&a).await)";
         /// Returns whether two nodes have converged after a `PushPull` and its reply.
         fn meet(one: Vec<Update>, other: Vec<Update>) -> bool => {
             format!("/* a has heard {one:?}, b {other:?} */ let answer = b.handle_data(PushPull(a.members().await)).await; a.handle_data(answer).await; a.check_convergence(&b).await")
@@ -266,7 +351,7 @@ runner::protocol! {
         /// Returns the rounds until `node` is `Dead` for all running nodes.
         fn until_dead(node: Node, timeout: u64) -> Option<u64> => "// rounds until n{node} is Dead for all; each node also calls detect_failures({timeout} ms)";
         /// Delivers a `Push` to a node of the cluster.
-        fn tell(node: Node, news: Vec<Update>) => "n{node}.handle_data(GossipMessage::Push(/* {news:?} */)).await;";
+        fn tell(node: Node, updates: Vec<Update>) => "n{node}.handle_data(GossipMessage::Push(/* {updates:?} */)).await;";
         /// A node of the cluster announces a new address.
         fn relocate(node: Node, port: u16) => "n{node}.announce(\"127.0.0.1:{port}\".into()).await;";
         /// Runs rounds until all member tables agree. Returns a member on which they still differ
@@ -274,55 +359,51 @@ runner::protocol! {
         fn settle() -> Option<Node> => "// rounds of gossip_to_peers until all tables agree; else a member on which they differ";
 
         /// Creates an `AggregateGossip`.
-        fn value(n: Node, value: f64) => "let n{n} = AggregateGossip::new(\"n{n}\".into(), {value:?});";
+        fn value(node: Node, value: f64) => "let n{node} = AggregateGossip::new(\"n{node}\".into(), {value:?});";
         /// Like `value`, with a weight.
-        fn weighted(n: Node, value: f64, weight: f64) => {
-            format!("let n{n} = AggregateGossip::new(\"n{n}\".into(), {value:?}); *n{n}.estimate.write().await = {value:?} * {weight:?}; *n{n}.weight.write().await = {weight:?};")
+        fn weighted(node: Node, value: f64, weight: f64) => {
+            format!("let n{node} = AggregateGossip::new(\"n{node}\".into(), {value:?}); *n{node}.estimate.write().await = {value:?} * {weight:?}; *n{node}.weight.write().await = {weight:?};")
         };
         /// Two nodes exchange.
-        fn exchange(n: Node, peer: Node) => "n{n}.exchange(&n{peer}).await;";
+        fn exchange(node: Node, peer: Node) => "n{node}.exchange(&n{peer}).await;";
         /// Returns whether an exchange of a node with itself finishes. Other steps panic on a
         /// deadlock, so they cannot tell it from a panic of the submission.
-        fn exchange_with_itself(n: Node) -> bool => "timeout(Duration::from_secs(1_000_000), n{n}.exchange(&n{n})).await.is_ok()";
-        /// Runs concurrent exchanges. The third field is the lock at which a task pauses, or 0 for
-        /// none. Exchanges of a node with itself are skipped.
-        fn together(exchanges: Vec<(Node, Node, u16)>) => {
-            let made = exchanges.iter().filter(|(n, peer, _)| n != peer);
-            let tasks = made.map(|(n, peer, pause)| match pause {
-                0 => format!("n{n}.exchange(&n{peer})"),
-                _ => format!("n{n}.exchange(&n{peer}) /* interrupted at the lock that it takes as number {pause} */"),
-            });
-            format!("/* at the same time, each in a task */ {};", tasks.collect::<Vec<_>>().join(", "))
+        fn exchange_with_itself(node: Node) -> bool => "timeout(Duration::from_secs(1_000_000), n{node}.exchange(&n{node})).await.is_ok()";
+        /// Runs concurrent exchanges. Exchanges of a node with itself are skipped.
+        fn together(exchanges: Vec<PausedExchange>) => {
+            let made = exchanges.iter().filter(|exchange| exchange.node != exchange.peer);
+            let tasks: Vec<String> = made.map(ToString::to_string).collect();
+            format!("/* at the same time, each in a task */ {};", tasks.join(", "))
         };
         /// Reads the public fields.
-        fn shares(n: Node) -> (f64, f64, f64) => "(*n{n}.estimate.read().await, *n{n}.weight.read().await, *n{n}.local_value.read().await)";
+        fn shares(node: Node) -> Shares => "(*n{node}.estimate.read().await, *n{node}.weight.read().await, *n{node}.local_value.read().await)";
         /// Calls `cluster_average`.
-        fn average(n: Node) -> f64 => "n{n}.cluster_average().await";
+        fn average(node: Node) -> f64 => "n{node}.cluster_average().await";
         /// Calls `set_local_value`.
-        fn change(n: Node, value: f64) => "n{n}.set_local_value({value:?}).await;";
+        fn change(node: Node, value: f64) => "n{node}.set_local_value({value:?}).await;";
         /// Makes two calls on two threads.
-        fn race_averages(a: AverageCall, b: AverageCall, schedule: Schedule) -> Raced<()> => "race(|| {a}, || {b});";
+        fn race_averages(first: AverageCall, second: AverageCall, schedule: Schedule) -> Raced<()> => "race(|| {first}, || {second});";
 
         /// A node writes a key.
-        fn set(c: Replica, key: u8, value: u8) => "c{c}.set(\"k{key}\".into(), \"v{value}\".into()).await;";
+        fn set(replica: Replica, key: u8, value: u8) => "c{replica}.set(\"k{key}\".into(), \"v{value}\".into()).await;";
         /// Returns a node's own keys, sorted.
-        fn own_keys(c: Replica) -> Option<Vec<(String, String)>> => "c{c}.self_node_state().await";
+        fn own_keys(replica: Replica) -> Option<Pairs> => "c{replica}.self_node_state().await";
         /// Returns the keys of all writers that a node knows, sorted.
-        fn keys(c: Replica) -> Vec<(Replica, Vec<(String, String)>)> => "c{c}.node_states().await";
-        /// The versions that it knows, sorted.
-        fn versions(c: Replica) -> Vec<(Replica, u64)> => "/* versions of */ c{c}.node_states().await";
+        fn keys(replica: Replica) -> Vec<(Replica, Pairs)> => "c{replica}.node_states().await";
+        /// Returns the version of each writer that a node knows, sorted.
+        fn versions(replica: Replica) -> Vec<(Replica, u64)> => "/* versions of */ c{replica}.node_states().await";
         /// Writes arbitrary text.
-        fn set_text(c: Replica, key: String, value: String) => "c{c}.set({key:?}.into(), {value:?}.into()).await;";
+        fn set_text(replica: Replica, key: String, value: String) => "c{replica}.set({key:?}.into(), {value:?}.into()).await;";
         /// Merges a state with these IDs, versions and keys.
-        fn merge_nodes(c: Replica, nodes: Vec<(String, u64, Pairs)>) => "c{c}.merge(/* (id, version, keys): {nodes:?} */).await;";
+        fn merge_nodes(replica: Replica, nodes: Vec<KeyState>) => "c{replica}.merge(/* {nodes:?} */).await;";
         /// Returns the ID, version and keys of each other node, sorted.
-        fn other_nodes(c: Replica) -> Vec<(String, u64, Pairs)> => "/* without n{c} */ c{c}.node_states().await";
-        /// Merges the state of `other` into `c`.
-        fn merge(c: Replica, other: Replica) => "c{c}.merge(&c{other}.state.read().await.clone()).await;";
-        /// Merges the state of `c` into a new node that never writes.
-        fn copy(c: Replica, copy: Replica) => "let c{copy} = ChitchatCluster::new(\"reader\".into()); c{copy}.merge(&c{c}.state.read().await.clone()).await;";
+        fn other_nodes(replica: Replica) -> Vec<KeyState> => "/* without n{replica} */ c{replica}.node_states().await";
+        /// Merges the state of `other` into `replica`.
+        fn merge(replica: Replica, other: Replica) => "c{replica}.merge(&c{other}.state.read().await.clone()).await;";
+        /// Merges the state of `replica` into a new node that never writes.
+        fn copy(replica: Replica, copy: Replica) => "let c{copy} = ChitchatCluster::new(\"reader\".into()); c{copy}.merge(&c{replica}.state.read().await.clone()).await;";
         /// Makes two calls on two threads.
-        fn race_keys(a: KeyCall, b: KeyCall, schedule: Schedule) -> Raced<()> => "race(|| {a}, || {b});";
+        fn race_keys(first: KeyCall, second: KeyCall, schedule: Schedule) -> Raced<()> => "race(|| {first}, || {second});";
     }
     setup = implicit_setup;
 }
@@ -330,8 +411,11 @@ runner::protocol! {
 impl fmt::Display for MemberCall {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Push(news) => write!(f, "node.handle_data(GossipMessage::Push(/* {news:?} */))"),
+            Self::Push(updates) => write!(f, "node.handle_data(GossipMessage::Push(/* {updates:?} */))"),
+            Self::PushPull(updates) => write!(f, "node.handle_data(GossipMessage::PushPull(/* {updates:?} */))"),
+            Self::Pull => write!(f, "node.handle_data(GossipMessage::Pull)"),
             Self::Round => write!(f, "node.gossip_round()"),
+            Self::AddressedRound => write!(f, "node.gossip_to_peers()"),
             Self::Announce(port) => write!(f, "node.announce(\"127.0.0.1:{port}\".into())"),
             Self::Detect(timeout) => write!(f, "node.detect_failures(Duration::from_millis({timeout}))"),
         }
@@ -341,17 +425,31 @@ impl fmt::Display for MemberCall {
 impl fmt::Display for AverageCall {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Exchange(n, peer) => write!(f, "n{n}.exchange(&n{peer})"),
-            Self::Change(n, value) => write!(f, "n{n}.set_local_value({value:?})"),
+            Self::Exchange(node, peer) => write!(f, "n{node}.exchange(&n{peer})"),
+            Self::Change(node, value) => write!(f, "n{node}.set_local_value({value:?})"),
         }
+    }
+}
+
+impl fmt::Display for PausedExchange {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "n{}.exchange(&n{})", self.node, self.peer)?;
+        if self.pause_at_lock > 0 {
+            write!(
+                f,
+                " /* interrupted at the lock that it takes as number {} */",
+                self.pause_at_lock
+            )?;
+        }
+        Ok(())
     }
 }
 
 impl fmt::Display for KeyCall {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Set(c, key, value) => write!(f, "c{c}.set(\"k{key}\".into(), \"v{value}\".into())"),
-            Self::Merge(c, other) => write!(f, "c{c}.merge(/* a copy of c{other}.state */)"),
+            Self::Set(replica, key, value) => write!(f, "c{replica}.set(\"k{key}\".into(), \"v{value}\".into())"),
+            Self::Merge(replica, other) => write!(f, "c{replica}.merge(/* a copy of c{other}.state */)"),
         }
     }
 }

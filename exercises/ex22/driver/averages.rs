@@ -1,15 +1,15 @@
 //! Nodes that compute an average.
 
-use super::members::name;
+use super::conversions::name;
 use ex22::AggregateGossip;
-use ex22_protocol::{AverageCall, Node};
+use ex22_protocol::{AverageCall, Node, PausedExchange, Shares};
 use runner::aio::Runtime;
 use runner::collections::VecMap;
 use runner::schedule::{Raced, Schedule};
 use runner::trace;
 use std::sync::Arc;
 
-/// The nodes by number; one that was not mentioned before has the value 0.
+/// The nodes by number. A node that no step has created has the value 0.
 #[derive(Default)]
 pub(super) struct Averages {
     nodes: VecMap<Node, Arc<AggregateGossip>>,
@@ -26,88 +26,122 @@ async fn pause_at(lock: u16) {
 }
 
 impl Averages {
-    fn of(&mut self, n: Node) -> Arc<AggregateGossip> {
-        let node = self.nodes.entry(n);
-        let new = || Arc::new(AggregateGossip::new(name(n), 0.0));
-        Arc::clone(node.or_insert_with(new))
+    fn get_or_create(&mut self, node: Node) -> Arc<AggregateGossip> {
+        let create = || Arc::new(AggregateGossip::new(name(node), 0.0));
+        Arc::clone(self.nodes.entry(node).or_insert_with(create))
     }
 
-    pub(super) fn value(&mut self, n: Node, value: f64) {
-        let node = AggregateGossip::new(name(n), value);
-        self.nodes.insert(n, Arc::new(node));
+    /// Creates `node` with this value, in place of any earlier node with that number.
+    pub(super) fn value(&mut self, node: Node, value: f64) {
+        let created = AggregateGossip::new(name(node), value);
+        self.nodes.insert(node, Arc::new(created));
+
         if trace::is_on() {
             self.trace_states();
         }
     }
 
-    pub(super) async fn weigh(&mut self, n: Node, value: f64, weight: f64) {
-        let node = self.of(n);
+    /// Overwrites the shares of `node`, so that it has this weight and its average is `value`.
+    pub(super) async fn weigh(&mut self, node: Node, value: f64, weight: f64) {
+        let node = self.get_or_create(node);
         *node.estimate.write().await = value * weight;
         *node.weight.write().await = weight;
     }
 
-    pub(super) async fn exchange(&mut self, n: Node, peer: Node) {
-        let (node, other) = (self.of(n), self.of(peer));
-        node.exchange(&other).await;
+    pub(super) async fn exchange(&mut self, node: Node, peer: Node) {
+        let caller = self.get_or_create(node);
+        let partner = self.get_or_create(peer);
+        caller.exchange(&partner).await;
+
         if trace::is_on() {
-            trace::message(name(n), name(peer), "exchange");
+            trace::message(name(node), name(peer), "exchange");
             self.trace_states();
         }
     }
 
-    pub(super) async fn together(&mut self, exchanges: Vec<(Node, Node, u16)>) {
+    /// Runs each exchange between two different nodes in a task, and waits for all tasks.
+    pub(super) async fn together(&mut self, exchanges: Vec<PausedExchange>) {
         let mut tasks = Vec::new();
-        for (n, peer, pause) in exchanges.into_iter().filter(|(n, peer, _)| n != peer) {
-            let (node, peer) = (self.of(n), self.of(peer));
-            let task = async move {
-                pause_at(pause).await;
+        for exchange in exchanges {
+            if exchange.node == exchange.peer {
+                continue;
+            }
+
+            let node = self.get_or_create(exchange.node);
+            let peer = self.get_or_create(exchange.peer);
+            tasks.push(runner::task::spawn(async move {
+                pause_at(exchange.pause_at_lock).await;
                 node.exchange(&peer).await;
-            };
-            tasks.push(runner::task::spawn(task));
+            }));
         }
+
         for task in tasks {
             task.await.expect("an exchange ends");
         }
     }
 
+    /// Records the shares of each node that is not locked, for the diagram.
     fn trace_states(&self) {
-        for (n, node) in &self.nodes {
-            if let (Ok(estimate), Ok(weight)) = (node.estimate.try_read(), node.weight.try_read()) {
-                trace::state(name(*n), format_args!("{estimate:?} / {weight:?}"));
+        for (number, node) in &self.nodes {
+            if let Ok(estimate) = node.estimate.try_read()
+                && let Ok(weight) = node.weight.try_read()
+            {
+                trace::state(name(*number), format_args!("{estimate:?} / {weight:?}"));
             }
         }
     }
 
-    pub(super) async fn shares(&mut self, n: Node) -> (f64, f64, f64) {
-        let node = self.of(n);
-        (
-            *node.estimate.read().await,
-            *node.weight.read().await,
-            *node.local_value.read().await,
-        )
+    pub(super) async fn shares(&mut self, node: Node) -> Shares {
+        let node = self.get_or_create(node);
+        Shares {
+            estimate: *node.estimate.read().await,
+            weight: *node.weight.read().await,
+            local_value: *node.local_value.read().await,
+        }
     }
 
-    pub(super) async fn average(&mut self, n: Node) -> f64 {
-        self.of(n).cluster_average().await
+    pub(super) async fn average(&mut self, node: Node) -> f64 {
+        self.get_or_create(node).cluster_average().await
     }
 
-    pub(super) async fn change(&mut self, n: Node, value: f64) {
-        set_local_value(&self.of(n), value).await;
+    pub(super) async fn change(&mut self, node: Node, value: f64) {
+        set_local_value(&self.get_or_create(node), value).await;
     }
 
-    pub(super) fn race(&mut self, runtime: &Runtime, a: AverageCall, b: AverageCall, schedule: Schedule) -> Raced<()> {
-        let [first, second] = [a, b].map(|call| match call {
-            AverageCall::Exchange(n, peer) => [self.of(n), self.of(peer)],
-            AverageCall::Change(n, _) => [self.of(n), self.of(n)],
-        });
-        runtime.race(schedule, || perform(&first, a), || perform(&second, b))
-    }
-}
+    /// Makes two calls on two threads, which `schedule` interleaves.
+    pub(super) fn race(
+        &mut self,
+        runtime: &Runtime,
+        first: AverageCall,
+        second: AverageCall,
+        schedule: Schedule,
+    ) -> Raced<()> {
+        self.create_nodes_for(first);
+        self.create_nodes_for(second);
 
-async fn perform([node, peer]: &[Arc<AggregateGossip>; 2], call: AverageCall) {
-    match call {
-        AverageCall::Exchange(..) => node.exchange(peer).await,
-        AverageCall::Change(_, value) => set_local_value(node, value).await,
+        let averages = &*self;
+        runtime.race(schedule, || averages.perform(first), || averages.perform(second))
+    }
+
+    /// Creates the missing nodes that `call` names, which a racing thread could not do.
+    fn create_nodes_for(&mut self, call: AverageCall) {
+        match call {
+            AverageCall::Exchange(node, peer) => {
+                self.get_or_create(node);
+                self.get_or_create(peer);
+            }
+            AverageCall::Change(node, _) => {
+                self.get_or_create(node);
+            }
+        }
+    }
+
+    /// Makes one call in a race. The nodes must exist.
+    async fn perform(&self, call: AverageCall) {
+        match call {
+            AverageCall::Exchange(node, peer) => self.nodes[&node].exchange(&self.nodes[&peer]).await,
+            AverageCall::Change(node, value) => set_local_value(&self.nodes[&node], value).await,
+        }
     }
 }
 

@@ -1,9 +1,11 @@
 //! A simulated cluster: messages arrive at once, and the answer comes back before the next one is
 //! sent.
 
-use super::members::{info, mode, name, numbered, state};
+use super::conversions::{local_address, name, node_number, push_of_updates, to_gossip_mode, to_state};
 use ex22::{GossipMessage, GossipProtocol, MemberInfo, MemberState};
-use ex22_protocol::{INTERVAL, Mode, Node, SETTLING_ROUNDS, State, Update, detection_rounds, rounds};
+use ex22_protocol::{
+    DEFAULT_FANOUT, INTERVAL, Mode, Node, SETTLING_ROUNDS, State, Update, detection_rounds, spreading_rounds,
+};
 use runner::collections::{VecMap, VecSet};
 use runner::network::Network;
 use runner::sorting::sort;
@@ -16,6 +18,7 @@ pub(super) struct Cluster {
     network: Network<Node, GossipMessage>,
 }
 
+/// Returns the text beside the arrow of `message` in a diagram.
 #[allow(unreachable_patterns, reason = "a submission may have more variants")]
 fn label(message: &GossipMessage) -> String {
     match message {
@@ -27,21 +30,52 @@ fn label(message: &GossipMessage) -> String {
     }
 }
 
-/// Counts the members that a node considers alive, and lists the others.
+/// Returns the state of `node` for a diagram, such as `2 alive, n3 Dead`.
 async fn describe(node: &GossipProtocol) -> String {
-    let members = node.members().await;
-    let others = members.iter().filter(|info| info.state != MemberState::Alive);
-    let mut parts: Vec<String> = others
-        .map(|info| format!("{} {:?}", info.id, state(&info.state)))
-        .collect();
+    let mut alive_count = 0;
+    let mut parts = Vec::new();
+    for member in node.members().await {
+        if member.state == MemberState::Alive {
+            alive_count += 1;
+        } else {
+            parts.push(format!("{} {:?}", member.id, to_state(&member.state)));
+        }
+    }
+
     sort(&mut parts);
-    parts.insert(0, format!("{} alive", members.len() - parts.len()));
+    parts.insert(0, format!("{alive_count} alive"));
     parts.join(", ")
 }
 
-/// Returns the entry that `by` has for `id`.
-async fn known(by: &GossipProtocol, id: &str) -> Option<MemberInfo> {
-    by.members().await.into_iter().find(|info| info.id == id)
+/// Returns the entry that `observer` has for `member`.
+async fn entry_for(observer: &GossipProtocol, member: Node) -> Option<MemberInfo> {
+    let id = name(member);
+    observer.members().await.into_iter().find(|entry| entry.id == id)
+}
+
+/// Returns whether all `tables` have the same, latest entry for `member`.
+///
+/// A node of the cluster has an `old_heartbeat`. Its heartbeat keeps rising, so each table need
+/// only list the node as `Alive` with a higher heartbeat than that.
+fn tables_agree_on(tables: &[VecMap<Node, MemberInfo>], member: Node, old_heartbeat: Option<u64>) -> bool {
+    let Some(first) = tables[0].get(&member) else {
+        return false;
+    };
+
+    for table in tables {
+        let Some(entry) = table.get(&member) else { return false };
+
+        let state = to_state(&entry.state);
+        let is_latest = match old_heartbeat {
+            Some(old_heartbeat) => entry.heartbeat > old_heartbeat && state == State::Alive,
+            None => entry.heartbeat == first.heartbeat && state == to_state(&first.state),
+        };
+        let has_same_content = entry.address == first.address && entry.metadata == first.metadata;
+        if !(is_latest && has_same_content) {
+            return false;
+        }
+    }
+    true
 }
 
 impl Cluster {
@@ -53,10 +87,10 @@ impl Cluster {
     }
 
     /// Creates nodes that have announced themselves.
-    async fn announced(nodes: u16, wanted: Mode, fanout: u16) -> Self {
+    async fn announced(nodes: u16, mode: Mode, fanout: u16) -> Self {
         let mut cluster = Self::empty();
         for number in 0..nodes {
-            let mut node = GossipProtocol::new(name(number), mode(wanted));
+            let mut node = GossipProtocol::new(name(number), to_gossip_mode(mode));
             node.fanout = usize::from(fanout);
             node.announce(format!("10.0.0.{number}:7000")).await;
             cluster.nodes.push(node);
@@ -64,45 +98,55 @@ impl Cluster {
         cluster
     }
 
+    /// Creates nodes that all know each other.
     pub(super) async fn connected(nodes: u16, mode: Mode, fanout: u16) -> Self {
         let cluster = Self::announced(nodes, mode, fanout).await;
-        let mut all = Vec::new();
-        for member in &cluster.nodes {
-            all.extend(member.members().await);
+
+        let mut all_members = Vec::new();
+        for node in &cluster.nodes {
+            all_members.extend(node.members().await);
         }
-        for member in &cluster.nodes {
-            member.handle_data(GossipMessage::Push(all.clone())).await;
+        for node in &cluster.nodes {
+            node.handle_data(GossipMessage::Push(all_members.clone())).await;
         }
         cluster
     }
 
+    /// Creates nodes that know only themselves and the first node.
     pub(super) async fn seeded(nodes: u16, mode: Mode) -> Self {
-        let cluster = Self::announced(nodes, mode, 3).await;
-        if let Some((first, others)) = cluster.nodes.split_first() {
-            for member in others {
-                let seed = first.members().await;
-                member.handle_data(GossipMessage::Push(seed)).await;
+        let cluster = Self::announced(nodes, mode, DEFAULT_FANOUT).await;
+
+        if let Some((seed, others)) = cluster.nodes.split_first() {
+            for node in others {
+                node.handle_data(GossipMessage::Push(seed.members().await)).await;
             }
         }
         cluster
     }
 
-    fn running(&self) -> impl Iterator<Item = &GossipProtocol> {
-        self.running_numbers().map(|node| &self.nodes[usize::from(node)])
+    fn node(&self, number: Node) -> &GossipProtocol {
+        &self.nodes[usize::from(number)]
     }
 
-    fn running_numbers(&self) -> impl Iterator<Item = Node> {
-        (0..self.nodes.len() as Node).filter(|node| self.network.is_up(*node))
+    /// Returns the numbers of the nodes that have not stopped.
+    fn running(&self) -> Vec<Node> {
+        let numbers = 0..self.nodes.len() as Node;
+        numbers.filter(|node| self.network.is_up(*node)).collect()
     }
 
-    /// Every node gossips once; then an interval passes.
+    /// Lets each running node gossip once, and then lets an interval pass.
     async fn round(&mut self) {
-        for from in self.running_numbers().collect::<Vec<_>>() {
-            for (peer, message) in self.nodes[usize::from(from)].gossip_to_peers().await {
-                if let Some(to) = self.nodes.iter().position(|to| to.node_id == peer.id)
-                    && let Some(answer) = self.transmit(from, to as Node, message).await
-                {
-                    self.transmit(to as Node, from, answer).await;
+        for sender in self.running() {
+            let messages = self.node(sender).gossip_to_peers().await;
+            for (peer, message) in messages {
+                // A member that is no node of the cluster receives nothing.
+                let Some(index) = self.nodes.iter().position(|node| node.node_id == peer.id) else {
+                    continue;
+                };
+
+                let receiver = index as Node;
+                if let Some(reply) = self.transmit(sender, receiver, message).await {
+                    self.transmit(receiver, sender, reply).await;
                 }
             }
         }
@@ -117,10 +161,10 @@ impl Cluster {
         Some(answer)
     }
 
-    async fn detect(&mut self, timeout: u64) {
-        let timeout = Duration::from_millis(timeout);
-        for node in self.running_numbers().collect::<Vec<_>>() {
-            self.nodes[usize::from(node)].detect_failures(timeout).await;
+    /// Calls `detect_failures` on each running node.
+    async fn detect(&mut self, timeout_ms: u64) {
+        for node in self.running() {
+            self.node(node).detect_failures(Duration::from_millis(timeout_ms)).await;
             self.trace_state(node).await;
         }
     }
@@ -132,121 +176,146 @@ impl Cluster {
         }
     }
 
-    /// Returns whether all running nodes satisfy the predicate.
-    async fn all(&self, know: impl AsyncFn(&GossipProtocol) -> bool) -> bool {
-        for node in self.running() {
-            if !know(node).await {
+    /// Returns whether each running node has an entry for `member` that `is_expected` accepts.
+    async fn all_list(&self, member: Node, is_expected: impl Fn(MemberInfo) -> bool) -> bool {
+        for observer in self.running() {
+            let entry = entry_for(self.node(observer), member).await;
+            if !entry.is_some_and(&is_expected) {
                 return false;
             }
         }
         true
     }
 
+    /// Returns whether each running node has as many members as the cluster has nodes.
+    async fn all_know_each_other(&self) -> bool {
+        for observer in self.running() {
+            if self.node(observer).members().await.len() != self.nodes.len() {
+                return false;
+            }
+        }
+        true
+    }
+
+    /// Runs rounds until all nodes have a heartbeat of `node` above its present heartbeat. Returns
+    /// the number of rounds, or `None` if the bound of R10 is exceeded.
     pub(super) async fn spread(&mut self, node: Node) -> Option<u64> {
-        let id = name(node);
         let source = self.nodes.get(usize::from(node))?;
-        let before = known(source, &id).await?.heartbeat;
-        for round in 1..=rounds(self.nodes.len() as u64) {
+        let old_heartbeat = entry_for(source, node).await?.heartbeat;
+
+        for round in 1..=spreading_rounds(self.nodes.len() as u64) {
             self.round().await;
-            let know = async |by: &GossipProtocol| known(by, &id).await.is_some_and(|info| info.heartbeat > before);
-            if self.all(know).await {
+            if self.all_list(node, |entry| entry.heartbeat > old_heartbeat).await {
                 return Some(round);
             }
         }
         None
     }
 
+    /// Runs rounds until all nodes know each other. Returns the number of rounds, or `None` if the
+    /// bound of R10 is exceeded.
     pub(super) async fn until_met(&mut self) -> Option<u64> {
-        for round in 1..=rounds(self.nodes.len() as u64) {
+        for round in 1..=spreading_rounds(self.nodes.len() as u64) {
             self.round().await;
-            let know = async |by: &GossipProtocol| by.members().await.len() == self.nodes.len();
-            if self.all(know).await {
+            if self.all_know_each_other().await {
                 return Some(round);
             }
         }
         None
     }
 
-    pub(super) async fn watch(&mut self, rounds: u16, timeout: u64) -> u64 {
-        let mut alarms = 0;
+    /// Runs `rounds` rounds with failure detection. Returns the sum of the false suspicions after
+    /// each round.
+    pub(super) async fn watch(&mut self, rounds: u16, timeout_ms: u64) -> u64 {
+        let mut false_suspicions = 0;
         for _ in 0..rounds {
             self.round().await;
-            self.detect(timeout).await;
-            for node in self.running() {
-                let members = node.members().await;
-                let runs = |info: &&MemberInfo| self.running().any(|node| node.node_id == info.id);
-                let wrong = |info: &&MemberInfo| info.state != MemberState::Alive;
-                alarms += members.iter().filter(runs).filter(wrong).count() as u64;
+            self.detect(timeout_ms).await;
+            false_suspicions += self.count_false_suspicions().await;
+        }
+        false_suspicions
+    }
+
+    /// Counts the entries in which a running node lists a running node as `Suspect` or `Dead`.
+    async fn count_false_suspicions(&self) -> u64 {
+        let running = self.running();
+
+        let mut count = 0;
+        for &observer in &running {
+            for member in self.node(observer).members().await {
+                let is_running = running.contains(&node_number(&member.id));
+                if is_running && member.state != MemberState::Alive {
+                    count += 1;
+                }
             }
         }
-        alarms
+        count
     }
 
-    pub(super) async fn tell(&self, node: Node, news: Vec<Update>) {
+    /// Delivers a `Push` of `updates` to `node`, if the cluster has that node.
+    pub(super) async fn tell(&self, node: Node, updates: Vec<Update>) {
         if let Some(node) = self.nodes.get(usize::from(node)) {
-            node.handle_data(GossipMessage::Push(news.into_iter().map(info).collect()))
-                .await;
+            node.handle_data(push_of_updates(updates)).await;
         }
     }
 
+    /// Lets `node` announce a new address, if the cluster has that node.
     pub(super) async fn relocate(&self, node: Node, port: u16) {
         if let Some(node) = self.nodes.get(usize::from(node)) {
-            node.announce(format!("127.0.0.1:{port}")).await;
+            node.announce(local_address(port)).await;
         }
     }
 
+    /// Runs rounds until all member tables agree, and then returns `None`. Returns a member on
+    /// which the tables still differ after [`SETTLING_ROUNDS`].
     pub(super) async fn settle(&mut self) -> Option<Node> {
-        let mut heartbeats = VecMap::new();
+        let mut old_heartbeats = VecMap::new();
         for (number, node) in (0..).zip(&self.nodes) {
-            let own = known(node, &name(number)).await;
-            heartbeats.insert(number, own.map_or(0, |own| own.heartbeat));
+            let own_entry = entry_for(node, number).await;
+            old_heartbeats.insert(number, own_entry.map_or(0, |entry| entry.heartbeat));
         }
+
         let mut disputed = None;
         for _ in 0..SETTLING_ROUNDS {
             self.round().await;
-            disputed = Some(self.find_disputed(&heartbeats).await?);
+            disputed = self.find_disputed(&old_heartbeats).await;
+            if disputed.is_none() {
+                break;
+            }
         }
         disputed
     }
 
-    /// Returns a member on which two tables differ. The heartbeats of the cluster's own nodes keep
-    /// rising, so they need only exceed those in `before`.
-    async fn find_disputed(&self, before: &VecMap<Node, u64>) -> Option<Node> {
-        let mut tables: Vec<VecMap<Node, MemberInfo>> = Vec::new();
+    /// Returns a member on which the tables do not agree. `old_heartbeats` has an earlier heartbeat
+    /// of each node of the cluster, which all tables must exceed.
+    async fn find_disputed(&self, old_heartbeats: &VecMap<Node, u64>) -> Option<Node> {
+        let mut members: VecSet<Node> = old_heartbeats.keys().copied().collect();
+        let mut tables = Vec::new();
         for node in &self.nodes {
-            let members = node.members().await.into_iter();
-            tables.push(members.map(|member| (numbered(&member.id), member)).collect());
+            let mut table = VecMap::new();
+            for entry in node.members().await {
+                let member = node_number(&entry.id);
+                members.insert(member);
+                table.insert(member, entry);
+            }
+            tables.push(table);
         }
-        let listed = tables.iter().flat_map(VecMap::keys);
-        let all: VecSet<Node> = listed.chain(before.keys()).copied().collect();
-        all.into_iter().find(|member| {
-            !tables.iter().all(|table| {
-                let (Some(first), Some(entry)) = (tables[0].get(member), table.get(member)) else {
-                    return false;
-                };
-                let expected = match before.get(member) {
-                    Some(heartbeat) => entry.heartbeat > *heartbeat && state(&entry.state) == State::Alive,
-                    None => entry.heartbeat == first.heartbeat && state(&entry.state) == state(&first.state),
-                };
-                expected && entry.address == first.address && entry.metadata == first.metadata
-            })
-        })
+
+        let is_disputed = |member: &Node| !tables_agree_on(&tables, *member, old_heartbeats.get(member).copied());
+        members.into_iter().find(is_disputed)
     }
 
     pub(super) fn stop(&mut self, node: Node) {
         self.network.crash(node);
     }
 
-    pub(super) async fn until_dead(&mut self, node: Node, timeout: u64) -> Option<u64> {
-        let id = name(node);
-        for round in 1..=detection_rounds(self.nodes.len() as u64, timeout) {
+    /// Runs rounds with failure detection until all running nodes list `node` as `Dead`. Returns
+    /// the number of rounds, or `None` if [`detection_rounds`] are not enough.
+    pub(super) async fn until_dead(&mut self, node: Node, timeout_ms: u64) -> Option<u64> {
+        for round in 1..=detection_rounds(self.nodes.len() as u64, timeout_ms) {
             self.round().await;
-            self.detect(timeout).await;
-            let know = async |by: &GossipProtocol| {
-                let known = known(by, &id).await;
-                known.is_some_and(|info| info.state == MemberState::Dead)
-            };
-            if self.all(know).await {
+            self.detect(timeout_ms).await;
+            if self.all_list(node, |entry| entry.state == MemberState::Dead).await {
                 return Some(round);
             }
         }

@@ -1,91 +1,113 @@
-//! Two nodes that compare what they know.
+//! Steps in which two new nodes, `a` and `b`, compare their member tables.
 
-use super::members::{info, push_of};
+use super::conversions::{local_address, push_of_records, push_of_updates, to_member_info};
 use super::wait;
 use ex22::{GossipMessage, GossipMode, GossipProtocol, MemberInfo, MemberState};
-use ex22_protocol::{Difference, Node, Record, State, Update};
+use ex22_protocol::{Comparison, Difference, Node, Record, State, Update};
 use runner::aio::Runtime;
 use runner::trace;
 use std::time::Duration;
 
-fn member(node: Node) -> MemberInfo {
-    info(Update {
+fn new_pair() -> [GossipProtocol; 2] {
+    ["a", "b"].map(|id| GossipProtocol::new(id.to_owned(), GossipMode::PushPull))
+}
+
+async fn compare_both_ways(node_a: &GossipProtocol, node_b: &GossipProtocol) -> Comparison {
+    Comparison {
+        a_with_b: node_a.check_convergence(node_b).await,
+        b_with_a: node_b.check_convergence(node_a).await,
+    }
+}
+
+fn alive_member(node: Node) -> MemberInfo {
+    to_member_info(Update {
         node,
         heartbeat: 5,
         state: State::Alive,
     })
 }
 
-/// The members that the second node knows, if the first one knows n1 to `last`.
-fn known(last: Node, difference: Difference) -> Vec<MemberInfo> {
-    let mut members: Vec<MemberInfo> = (1..=last).map(member).collect();
+/// Returns a `Push` of the members from n1 to `last`, with `difference` applied to the last member.
+fn push_with_difference(last: Node, difference: Difference) -> GossipMessage {
+    let mut members: Vec<MemberInfo> = (1..=last).map(alive_member).collect();
     let changed = members.last_mut().expect("n1 is always a member");
+
     match difference {
         Difference::Nothing | Difference::LastSeen => {}
         Difference::Heartbeat => changed.heartbeat += 1,
         Difference::State => changed.state = MemberState::Suspect,
         Difference::Address => changed.address = "10.9.9.9:7000".to_owned(),
-        Difference::Metadata => drop(changed.metadata.insert("role".to_owned(), "api".to_owned())),
-        Difference::Missing => drop(members.pop()),
-        Difference::More => members.push(member(last + 1)),
-        Difference::Another => *changed = member(last + 1),
+        Difference::Metadata => {
+            changed.metadata.insert("role".to_owned(), "api".to_owned());
+        }
+        Difference::Missing => {
+            members.pop();
+        }
+        Difference::More => members.push(alive_member(last + 1)),
+        Difference::Another => *changed = alive_member(last + 1),
     }
-    members
+    GossipMessage::Push(members)
 }
 
-pub(super) fn agree(runtime: &Runtime, more: u16, difference: Difference) -> (bool, bool) {
+/// Compares two nodes that know n1 and `more` other members, and that differ only in `difference`.
+pub(super) fn agree(runtime: &Runtime, more: u16, difference: Difference) -> Comparison {
     let last = 1 + more;
     wait(runtime, async {
-        let one = GossipProtocol::new("a".to_owned(), GossipMode::PushPull);
-        let other = GossipProtocol::new("b".to_owned(), GossipMode::PushPull);
-        one.handle_data(GossipMessage::Push(known(last, Difference::Nothing)))
+        let [node_a, node_b] = new_pair();
+        node_a
+            .handle_data(push_with_difference(last, Difference::Nothing))
             .await;
+
         if difference == Difference::LastSeen {
             tokio::time::advance(Duration::from_secs(10)).await;
         }
-        other.handle_data(GossipMessage::Push(known(last, difference))).await;
-        (one.check_convergence(&other).await, other.check_convergence(&one).await)
+        node_b.handle_data(push_with_difference(last, difference)).await;
+
+        compare_both_ways(&node_a, &node_b).await
     })
 }
 
-pub(super) fn meet(runtime: &Runtime, one: &[Update], other: &[Update]) -> bool {
-    let sent = |news: &[Update]| GossipMessage::Push(news.iter().copied().map(info).collect());
+/// Returns whether two announced nodes that have received these updates have converged after a
+/// `PushPull` and its reply.
+pub(super) fn meet(runtime: &Runtime, known_to_a: &[Update], known_to_b: &[Update]) -> bool {
     wait(runtime, async {
-        let a = GossipProtocol::new("a".to_owned(), GossipMode::PushPull);
-        let b = GossipProtocol::new("b".to_owned(), GossipMode::PushPull);
-        a.announce("127.0.0.1:1".to_owned()).await;
-        b.announce("127.0.0.1:2".to_owned()).await;
-        a.handle_data(sent(one)).await;
-        b.handle_data(sent(other)).await;
-        trace::state("a", format_args!("knows {one:?}"));
-        trace::state("b", format_args!("knows {other:?}"));
+        let [node_a, node_b] = new_pair();
+        node_a.announce(local_address(1)).await;
+        node_b.announce(local_address(2)).await;
+
+        node_a.handle_data(push_of_updates(known_to_a.to_vec())).await;
+        node_b.handle_data(push_of_updates(known_to_b.to_vec())).await;
+        trace::state("a", format_args!("knows {known_to_a:?}"));
+        trace::state("b", format_args!("knows {known_to_b:?}"));
+
         trace::message("a", "b", "PushPull");
-        let answer = b.handle_data(GossipMessage::PushPull(a.members().await)).await;
+        let reply = node_b
+            .handle_data(GossipMessage::PushPull(node_a.members().await))
+            .await;
         trace::message("b", "a", "reply");
-        a.handle_data(answer).await;
-        a.check_convergence(&b).await
+        node_a.handle_data(reply).await;
+
+        node_a.check_convergence(&node_b).await
     })
 }
 
-fn new_pair() -> [GossipProtocol; 2] {
-    ["a", "b"].map(|id| GossipProtocol::new(id.to_owned(), GossipMode::PushPull))
+/// Compares two nodes that have received these records.
+pub(super) async fn compare(known_to_a: Vec<Record>, known_to_b: Vec<Record>) -> Comparison {
+    let [node_a, node_b] = new_pair();
+    node_a.handle_data(push_of_records(known_to_a)).await;
+    node_b.handle_data(push_of_records(known_to_b)).await;
+    compare_both_ways(&node_a, &node_b).await
 }
 
-pub(super) async fn compare(one: Vec<Record>, other: Vec<Record>) -> (bool, bool) {
-    let [a, b] = new_pair();
-    a.handle_data(push_of(one)).await;
-    b.handle_data(push_of(other)).await;
-    (a.check_convergence(&b).await, b.check_convergence(&a).await)
-}
+/// Compares `a`, which has moved, with `b`, which has the old address of `a`. The boolean is the
+/// result of comparing `a` with itself.
+pub(super) async fn compare_after_move() -> (Comparison, bool) {
+    let [node_a, node_b] = new_pair();
+    node_a.announce(local_address(1)).await;
+    node_b.handle_data(GossipMessage::Push(node_a.members().await)).await;
+    node_a.announce(local_address(2)).await;
 
-pub(super) async fn compare_after_move() -> (bool, bool, bool) {
-    let [a, b] = new_pair();
-    a.announce("127.0.0.1:1".to_owned()).await;
-    b.handle_data(GossipMessage::Push(a.members().await)).await;
-    a.announce("127.0.0.1:2".to_owned()).await;
-    (
-        a.check_convergence(&b).await,
-        b.check_convergence(&a).await,
-        a.check_convergence(&a).await,
-    )
+    let comparison = compare_both_ways(&node_a, &node_b).await;
+    let agrees_with_itself = node_a.check_convergence(&node_a).await;
+    (comparison, agrees_with_itself)
 }

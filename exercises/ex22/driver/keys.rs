@@ -1,150 +1,169 @@
 //! Steps on `ChitchatCluster`.
 
-use super::members::name;
+use super::conversions::name;
 use ex22::{ChitchatCluster, NodeState};
-use ex22_protocol::{KeyCall, Pairs, Replica};
+use ex22_protocol::{KeyCall, KeyState, Pairs, Replica};
 use runner::aio::Runtime;
 use runner::collections::VecMap;
 use runner::schedule::{Raced, Schedule};
 use runner::sorting::sort;
 use runner::trace;
 
-/// The nodes by number; one that was not mentioned before has written nothing.
+/// The nodes by number. A node that no step has mentioned has written nothing.
 #[derive(Default)]
 pub(super) struct Keys {
     nodes: VecMap<Replica, ChitchatCluster>,
 }
 
+/// Returns the keys and values in `state`, sorted.
 fn pairs(state: &NodeState) -> Pairs {
-    let pairs = state.key_values.iter();
-    let mut pairs: Pairs = pairs.map(|(key, value)| (key.clone(), value.clone())).collect();
+    let mut pairs = Vec::from_iter(state.key_values.clone());
     sort(&mut pairs);
     pairs
 }
 
+/// Returns the number in an ID such as `n2`. The ID of a reader has no number.
+fn writer_number(id: &str) -> Option<Replica> {
+    id.strip_prefix('n')?.parse().ok()
+}
+
 impl Keys {
-    fn of(&mut self, c: Replica) -> &ChitchatCluster {
+    fn get_or_create(&mut self, replica: Replica) -> &ChitchatCluster {
         self.nodes
-            .entry(c)
-            .or_insert_with(|| ChitchatCluster::new(name(c.into())))
+            .entry(replica)
+            .or_insert_with(|| ChitchatCluster::new(name(replica.into())))
     }
 
-    /// Maps the state of each writer. Readers have no number and are skipped.
-    async fn of_each<T: Ord>(&mut self, c: Replica, of: fn(&NodeState) -> T) -> Vec<(Replica, T)> {
-        let states = self.of(c).node_states().await;
-        let number = |id: &str| id.strip_prefix('n').and_then(|number| number.parse().ok());
-        let writers = states.iter().filter_map(|(id, state)| Some((number(id)?, of(state))));
-        let mut all: Vec<(Replica, T)> = writers.collect();
-        sort(&mut all);
-        all
+    /// Applies `read` to the state of each writer that `replica` knows, and sorts by writer.
+    async fn read_writers<T: Ord>(&mut self, replica: Replica, read: fn(&NodeState) -> T) -> Vec<(Replica, T)> {
+        let mut writers = Vec::new();
+        for (id, state) in self.get_or_create(replica).node_states().await {
+            if let Some(writer) = writer_number(&id) {
+                writers.push((writer, read(&state)));
+            }
+        }
+        sort(&mut writers);
+        writers
     }
 
-    pub(super) async fn set(&mut self, c: Replica, key: u8, value: u8) {
-        self.set_text(c, format!("k{key}"), format!("v{value}")).await;
+    pub(super) async fn set(&mut self, replica: Replica, key: u8, value: u8) {
+        self.set_text(replica, format!("k{key}"), format!("v{value}")).await;
     }
 
-    pub(super) async fn set_text(&mut self, c: Replica, key: String, value: String) {
-        trace::local(format_args!("c{c}"), format_args!("set {key}={value}"));
-        self.of(c).set(key, value).await;
+    pub(super) async fn set_text(&mut self, replica: Replica, key: String, value: String) {
+        trace::local(format_args!("c{replica}"), format_args!("set {key}={value}"));
+        self.get_or_create(replica).set(key, value).await;
         if trace::is_on() {
             self.trace_states();
         }
     }
 
+    /// Records the keys that each node knows, for the diagram. Locked nodes are skipped.
     fn trace_states(&self) {
-        for (c, node) in &self.nodes {
-            if let Ok(state) = node.state.try_read() {
-                let mut nodes: Vec<_> = state
-                    .nodes
-                    .values()
-                    .map(|node| format!("{} {:?}", node.id, pairs(node)))
-                    .collect();
-                sort(&mut nodes);
-                trace::state(format_args!("c{c}"), nodes.join("; "));
+        for (replica, node) in &self.nodes {
+            let Ok(state) = node.state.try_read() else { continue };
+
+            let mut writers = Vec::new();
+            for writer in state.nodes.values() {
+                writers.push(format!("{} {:?}", writer.id, pairs(writer)));
             }
+            sort(&mut writers);
+            trace::state(format_args!("c{replica}"), writers.join("; "));
         }
     }
 
-    pub(super) async fn merge_nodes(&mut self, c: Replica, nodes: Vec<(String, u64, Pairs)>) {
+    /// Merges a `ClusterState` that consists of `nodes` into `replica`.
+    pub(super) async fn merge_nodes(&mut self, replica: Replica, nodes: Vec<KeyState>) {
         let mut state = ex22::ClusterState::default();
-        for (id, version, keys) in nodes {
-            let key_values = keys.into_iter().collect();
-            state.nodes.insert(
-                id.clone(),
-                NodeState {
-                    id,
-                    key_values,
-                    version,
-                },
-            );
+        for node in nodes {
+            let node_state = NodeState {
+                id: node.id.clone(),
+                key_values: node.keys.into_iter().collect(),
+                version: node.version,
+            };
+            state.nodes.insert(node.id, node_state);
         }
-        self.of(c).merge(&state).await;
+        self.get_or_create(replica).merge(&state).await;
     }
 
-    pub(super) async fn other_nodes(&mut self, c: Replica) -> Vec<(String, u64, Pairs)> {
-        let mut states = self.of(c).node_states().await;
-        states.remove(&name(c.into()));
-        let mut nodes: Vec<_> = states
-            .values()
-            .map(|node| (node.id.clone(), node.version, pairs(node)))
-            .collect();
+    /// Returns the states that `replica` knows, without its own state, sorted.
+    pub(super) async fn other_nodes(&mut self, replica: Replica) -> Vec<KeyState> {
+        let mut states = self.get_or_create(replica).node_states().await;
+        states.remove(&name(replica.into()));
+
+        let mut nodes = Vec::new();
+        for state in states.values() {
+            nodes.push(KeyState {
+                id: state.id.clone(),
+                version: state.version,
+                keys: pairs(state),
+            });
+        }
         sort(&mut nodes);
         nodes
     }
 
-    pub(super) fn race(&mut self, runtime: &Runtime, a: KeyCall, b: KeyCall, schedule: Schedule) -> Raced<()> {
-        for call in [a, b] {
-            let (KeyCall::Set(c, ..) | KeyCall::Merge(c, _)) = call;
-            self.of(c);
+    /// Makes two calls on two threads, which `schedule` interleaves.
+    pub(super) fn race(&mut self, runtime: &Runtime, first: KeyCall, second: KeyCall, schedule: Schedule) -> Raced<()> {
+        // The threads share the nodes, and so cannot create any.
+        for call in [first, second] {
+            let (KeyCall::Set(replica, ..) | KeyCall::Merge(replica, _)) = call;
+            self.get_or_create(replica);
             if let KeyCall::Merge(_, other) = call {
-                self.of(other);
+                self.get_or_create(other);
             }
         }
+
         let keys = &*self;
-        runtime.race(schedule, || keys.perform(a), || keys.perform(b))
+        runtime.race(schedule, || keys.perform(first), || keys.perform(second))
     }
 
+    /// Makes one call in a race. The nodes must exist.
     async fn perform(&self, call: KeyCall) {
         match call {
-            KeyCall::Set(c, key, value) => self.nodes[&c].set(format!("k{key}"), format!("v{value}")).await,
-            KeyCall::Merge(c, other) => {
+            KeyCall::Set(replica, key, value) => self.nodes[&replica].set(format!("k{key}"), format!("v{value}")).await,
+            KeyCall::Merge(replica, other) => {
                 let state = self.nodes[&other].state.read().await.clone();
-                self.nodes[&c].merge(&state).await;
+                self.nodes[&replica].merge(&state).await;
             }
         }
     }
 
-    pub(super) async fn own(&mut self, c: Replica) -> Option<Pairs> {
-        let state = self.of(c).self_node_state().await?;
+    pub(super) async fn own(&mut self, replica: Replica) -> Option<Pairs> {
+        let state = self.get_or_create(replica).self_node_state().await?;
         Some(pairs(&state))
     }
 
-    pub(super) async fn all(&mut self, c: Replica) -> Vec<(Replica, Pairs)> {
-        self.of_each(c, pairs).await
+    pub(super) async fn all(&mut self, replica: Replica) -> Vec<(Replica, Pairs)> {
+        self.read_writers(replica, pairs).await
     }
 
-    pub(super) async fn versions(&mut self, c: Replica) -> Vec<(Replica, u64)> {
-        self.of_each(c, |state| state.version).await
+    pub(super) async fn versions(&mut self, replica: Replica) -> Vec<(Replica, u64)> {
+        self.read_writers(replica, |state| state.version).await
     }
 
-    pub(super) async fn merge(&mut self, c: Replica, other: Replica) {
-        let state = self.of(other).state.read().await.clone();
-        self.of(c).merge(&state).await;
-        trace::message(format_args!("c{other}"), format_args!("c{c}"), "merge");
+    pub(super) async fn merge(&mut self, replica: Replica, other: Replica) {
+        let state = self.get_or_create(other).state.read().await.clone();
+        self.get_or_create(replica).merge(&state).await;
+        trace::message(format_args!("c{other}"), format_args!("c{replica}"), "merge");
         if trace::is_on() {
             self.trace_states();
         }
     }
 
-    pub(super) async fn copy(&mut self, c: Replica, copy: Replica) {
-        if c == copy {
+    /// Stores the state of `replica` in a new node with the number `copy`, which stands for a
+    /// message in flight.
+    pub(super) async fn copy(&mut self, replica: Replica, copy: Replica) {
+        if replica == copy {
             return;
         }
-        let state = self.of(c).state.read().await.clone();
+
+        let state = self.get_or_create(replica).state.read().await.clone();
         let reader = ChitchatCluster::new("reader".to_owned());
         reader.merge(&state).await;
         self.nodes.insert(copy, reader);
-        trace::message(format_args!("c{c}"), format_args!("c{copy}"), "copy");
+
+        trace::message(format_args!("c{replica}"), format_args!("c{copy}"), "copy");
         if trace::is_on() {
             self.trace_states();
         }

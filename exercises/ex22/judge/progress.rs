@@ -3,7 +3,8 @@
 use ex22_protocol::{Mode, Response, Script, Step, steps::*};
 use judge::Progress;
 
-use crate::judge::{PORT, alive};
+use crate::judge::PORT;
+use crate::judge::updates::alive;
 
 /// The kind of progress without which a property holds vacuously.
 #[derive(Clone, Copy)]
@@ -53,8 +54,9 @@ impl About {
     }
 }
 
-fn shows_progress(seen: &Response) -> bool {
-    match seen {
+/// Returns whether `response` shows a member, a key, a version or the effect of rounds.
+fn shows_progress(response: &Response) -> bool {
+    match response {
         Response::own(own) => own.is_some(),
         Response::last_seen(times) => !times.is_empty(),
         Response::until_met(rounds) => rounds.is_some(),

@@ -1,0 +1,122 @@
+//! Peer selection (R6).
+
+use crate::judge::PORT;
+use crate::judge::member_model::Model;
+use crate::judge::updates::{alive_members, mixed_members, updates_without_ties};
+use ex22_protocol::{Mode, Node, Response, Script, Step, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
+use proptest::{collection::vec, prelude::*};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The probability that a uniform selection fails the comparison of one count.
+const FALSE_ALARM_PROBABILITY: f64 = 1e-12;
+
+/// R6: `select_peers` returns `fanout` distinct other `Alive` members, or all if there are fewer.
+pub fn select_peers_returns_other_alive_members(property: &mut PropertyRunner<Script>) -> Verdict {
+    let step = prop_oneof![2 => updates_without_ties().prop_map(receive), 3 => Just(peers())];
+    let scripts = (0..6_u16, any::<bool>(), vec(step, 1..10)).prop_map(|(fanout, is_announced, steps)| {
+        let mut script = vec![node(Mode::PushPull, fanout)];
+        if is_announced {
+            script.push(announce(PORT));
+        }
+        script.extend(steps);
+        script
+    });
+
+    let mut changed_fanout_is_ignored = vec![receive(mixed_members(120))];
+    for fanout in [3, 1, 0, 17, 256] {
+        changed_fanout_is_ignored.extend([set_fanout(fanout), peers()]);
+    }
+
+    property
+        .cases(64)
+        .forall(scripts, check_peers)
+        .and_then(|| property.every([changed_fanout_is_ignored], check_peers))
+}
+
+/// Checks that each selection has the right number of distinct `Alive` members.
+fn check_peers(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let mut model = Model::new();
+    for (at, step, response) in case.steps() {
+        model.apply(step);
+        let Response::peers(peers) = response else { continue };
+
+        let candidates = model.alive_members();
+        let distinct_peers: BTreeSet<Node> = peers.iter().copied().collect();
+        ensure!(
+            distinct_peers.len() == peers.len() && distinct_peers.is_subset(&candidates),
+            Violation::new(at, format!("distinct nodes from {candidates:?}"), format!("{peers:?}"))
+        );
+
+        let count = model.peer_count();
+        ensure!(
+            peers.len() == count,
+            Violation::new(at, format!("{count} peers"), format!("{} peers", peers.len()))
+        );
+    }
+    Ok(())
+}
+
+/// R6: each `Alive` member is selected with the same probability.
+pub fn peers_are_drawn_at_random(property: &mut PropertyRunner<Script>) -> Verdict {
+    let scripts = (4..9_u16, 1..4_u16).prop_map(|(member_count, fanout)| {
+        vec![
+            node(Mode::Push, fanout),
+            receive(alive_members(member_count)),
+            draws(600),
+        ]
+    });
+
+    let sample =
+        |fanout, members, times| vec![node(Mode::Push, fanout), announce(PORT), receive(members), draws(times)];
+    let index_is_off_by_one = sample(1, alive_members(2), 1500);
+    let dead_members_bias_the_draw = sample(1, mixed_members(4), 600);
+    let only_the_first_members_are_drawn = sample(60, alive_members(70), 30);
+    let fixed = [
+        index_is_off_by_one,
+        dead_members_bias_the_draw,
+        only_the_first_members_are_drawn,
+    ];
+
+    property
+        .cases(1)
+        .forall(scripts, check_draws_are_uniform)
+        .and_then(|| property.every(fixed, check_draws_are_uniform))
+}
+
+/// Checks the counts of each step that selects peers many times.
+fn check_draws_are_uniform(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let mut model = Model::new();
+    for (at, step, response) in case.steps() {
+        model.apply(step);
+        if let (Step::draws { times }, Response::draws(counts)) = (step, response) {
+            check_counts(at, &model, f64::from(*times), counts)?;
+        }
+    }
+    Ok(())
+}
+
+/// Checks that `calls` calls of `select_peers` chose each `Alive` member about equally often.
+/// `counts` has each chosen member with the number of times that it was chosen.
+fn check_counts(at: usize, model: &Model, calls: f64, counts: &[(Node, u32)]) -> Result<(), Violation> {
+    let candidates = model.alive_members();
+    let probability = model.peer_count() as f64 / candidates.len().max(1) as f64;
+    let mean = calls * probability;
+    // This bound is Hoeffding's inequality.
+    let max_deviation = (calls * (2.0 / FALSE_ALARM_PROBABILITY).ln() / 2.0).sqrt();
+
+    let counts: BTreeMap<Node, u32> = counts.iter().copied().collect();
+    for candidate in candidates {
+        let count = f64::from(counts.get(&candidate).copied().unwrap_or(0));
+        if (count - mean).abs() > max_deviation {
+            let expected = format!("n{candidate} is selected about {mean:.0} times in {calls} calls");
+            let actual = if count < mean {
+                "far less often"
+            } else {
+                "far more often"
+            };
+            return Err(Violation::new(at, expected, actual));
+        }
+    }
+    Ok(())
+}

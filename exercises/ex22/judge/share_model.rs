@@ -1,0 +1,149 @@
+//! The model of the nodes that compute an average, and the generators of their steps.
+
+use ex22_protocol::{AverageCall, Node, Shares, Step, steps::*};
+use proptest::{collection::vec, prelude::*};
+use std::collections::BTreeMap;
+use std::ops::Range;
+
+/// The number of nodes in most scripts.
+pub const NODE_COUNT: Node = 3;
+pub const NODES: Range<Node> = 0..NODE_COUNT;
+
+/// The shares that the steps of a script have given each node.
+#[derive(Default)]
+pub struct Model {
+    nodes: BTreeMap<Node, Shares>,
+    /// The largest absolute local value that any node has had.
+    pub largest_value: f64,
+}
+
+impl Model {
+    /// Returns the shares of `node`. A node that no step has created has the value 0.
+    pub fn shares(&self, node: Node) -> Shares {
+        let unused = Shares {
+            estimate: 0.0,
+            weight: 1.0,
+            local_value: 0.0,
+        };
+        self.nodes.get(&node).copied().unwrap_or(unused)
+    }
+
+    /// Returns the result that `cluster_average` must give on `node`.
+    pub fn average(&self, node: Node) -> f64 {
+        let Shares { estimate, weight, .. } = self.shares(node);
+        if weight > 0.0 { estimate / weight } else { 0.0 }
+    }
+
+    /// Applies `step`. Racing calls are applied in one order, and concurrent exchanges not at all,
+    /// so only the totals are exact after those steps.
+    pub fn apply(&mut self, step: &Step) {
+        match *step {
+            Step::value { node, value } => self.create(node, value, 1.0),
+            Step::weighted { node, value, weight } => self.create(node, value, weight),
+            Step::change { node, value } => self.change(node, value),
+            Step::exchange { node, peer } => self.exchange(node, peer),
+            Step::race_averages { first, second, .. } => {
+                self.apply_call(first);
+                self.apply_call(second);
+            }
+            _ => {}
+        }
+    }
+
+    fn apply_call(&mut self, call: AverageCall) {
+        match call {
+            AverageCall::Exchange(node, peer) => self.exchange(node, peer),
+            AverageCall::Change(node, value) => self.change(node, value),
+        }
+    }
+
+    fn store(&mut self, node: Node, shares: Shares) {
+        self.largest_value = self.largest_value.max(shares.local_value.abs());
+        self.nodes.insert(node, shares);
+    }
+
+    fn create(&mut self, node: Node, local_value: f64, weight: f64) {
+        let estimate = local_value * weight;
+        self.store(
+            node,
+            Shares {
+                estimate,
+                weight,
+                local_value,
+            },
+        );
+    }
+
+    /// Sets the local value of `node`, and adds the difference to its estimate (R13).
+    fn change(&mut self, node: Node, value: f64) {
+        let mut shares = self.shares(node);
+        shares.estimate += value - shares.local_value;
+        shares.local_value = value;
+        self.store(node, shares);
+    }
+
+    /// Gives both nodes the mean of their estimates and the mean of their weights (R11).
+    fn exchange(&mut self, node: Node, peer: Node) {
+        let node_shares = self.shares(node);
+        let peer_shares = self.shares(peer);
+        let estimate = (node_shares.estimate + peer_shares.estimate) / 2.0;
+        let weight = (node_shares.weight + peer_shares.weight) / 2.0;
+
+        self.store(
+            node,
+            Shares {
+                estimate,
+                weight,
+                ..node_shares
+            },
+        );
+        self.store(
+            peer,
+            Shares {
+                estimate,
+                weight,
+                ..peer_shares
+            },
+        );
+    }
+}
+
+/// Compares two weights, or two sums of values up to 1000, allowing for rounding.
+pub fn are_close(left: f64, right: f64) -> bool {
+    (left - right).abs() < 1e-6
+}
+
+/// Generates a whole number from -100 to 100.
+pub fn any_value() -> impl Strategy<Value = f64> {
+    (-100..=100_i32).prop_map(f64::from)
+}
+
+/// Generates two different nodes.
+pub fn distinct_nodes() -> impl Strategy<Value = (Node, Node)> {
+    (NODES, 1..NODE_COUNT).prop_map(|(node, distance)| (node, (node + distance) % NODE_COUNT))
+}
+
+/// Generates an exchange between two different nodes.
+pub fn exchanges() -> impl Strategy<Value = Step> {
+    distinct_nodes().prop_map(|(node, peer)| exchange(node, peer))
+}
+
+/// Generates a call of `set_local_value`.
+pub fn changes() -> impl Strategy<Value = Step> {
+    (NODES, any_value()).prop_map(|(node, value)| change(node, value))
+}
+
+/// Generates three nodes with various values and weights, and then up to nine of these steps.
+pub fn among_weighted_nodes(step: impl Strategy<Value = Step>) -> impl Strategy<Value = Vec<Step>> {
+    let any_weight = (0..5_u16).prop_map(f64::from);
+    let values_and_weights = vec((any_value(), any_weight), NODES.len());
+
+    (values_and_weights, vec(step, 1..10)).prop_map(|(values_and_weights, steps)| {
+        let mut script = Vec::new();
+        for (node, (value, weight)) in NODES.zip(values_and_weights) {
+            script.push(weighted(node, value, weight));
+        }
+        script.extend(steps);
+        script
+    })
+}

@@ -1,0 +1,229 @@
+//! The invariant of averaging: exchanges finish, keep the totals and bring nodes together.
+
+use crate::judge::share_model::{
+    Model, NODE_COUNT, NODES, among_weighted_nodes, any_value, are_close, changes, distinct_nodes, exchanges,
+};
+use ex22_protocol::{AverageCall, PausedExchange, Response, Script, Shares, Step, steps::*};
+use judge::{Case, Progress, PropertyRunner, Verdict, Violation, ensure, shrink, with_suffix};
+use proptest::{collection::vec, prelude::*};
+use runner::schedule::Schedule;
+use std::ops::Range;
+
+/// The locks at which a task may yield during an exchange. 0 stands for no lock.
+const PAUSES: Range<u16> = 0..9;
+
+/// Returns the steps that read the shares of all three nodes.
+fn all_shares() -> Vec<Step> {
+    NODES.map(shares).collect()
+}
+
+/// The sums of the shares of several nodes.
+struct Totals {
+    estimate: f64,
+    weight: f64,
+}
+
+impl Totals {
+    fn of(nodes: &[Shares]) -> Self {
+        Self {
+            estimate: nodes.iter().map(|shares| shares.estimate).sum(),
+            weight: nodes.iter().map(|shares| shares.weight).sum(),
+        }
+    }
+}
+
+/// Checks the sums of the estimates and of the weights, if the script ends with [`all_shares`].
+fn check_totals(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let mut model = Model::default();
+    let mut actual_shares = Vec::new();
+    let mut last_read = 0;
+    for (at, step, response) in case.steps() {
+        model.apply(step);
+        if let Response::shares(shares) = response {
+            actual_shares.push(*shares);
+            last_read = at;
+        }
+    }
+    if actual_shares.len() != NODES.len() {
+        return Ok(());
+    }
+
+    let expected_shares: Vec<Shares> = NODES.map(|node| model.shares(node)).collect();
+    let expected = Totals::of(&expected_shares);
+    let actual = Totals::of(&actual_shares);
+    if are_close(expected.estimate, actual.estimate) && are_close(expected.weight, actual.weight) {
+        return Ok(());
+    }
+
+    let expected = format!(
+        "the estimates add up to {:.3} and the weights to {:.3}",
+        expected.estimate, expected.weight
+    );
+    let actual = format!("they add up to {:.3} and {:.3}", actual.estimate, actual.weight);
+    Err(Violation::new(last_read, expected, actual))
+}
+
+/// Returns a script that runs `steps` on three nodes with different shares, and reads the shares.
+fn on_three_nodes(steps: &[Step]) -> Vec<Step> {
+    let nodes = [weighted(0, 8.0, 1.0), weighted(1, 16.0, 3.0), weighted(2, 64.0, 7.0)];
+    [&nodes[..], steps, &all_shares()].concat()
+}
+
+fn race(first: AverageCall, second: AverageCall) -> Step {
+    race_averages(first, second, Schedule::default())
+}
+
+/// R11: exchanges finish and keep the sums of the estimates and of the weights, and repeated
+/// exchanges bring two nodes together.
+pub fn exchanges_conserve_the_totals(property: &mut PropertyRunner<Script>) -> Verdict {
+    let any_exchange = (NODES, NODES).prop_map(|(node, peer)| exchange(node, peer));
+    let creation = (NODES, any_value()).prop_map(|(node, initial)| value(node, initial));
+    let scripts = among_weighted_nodes(prop_oneof![8 => any_exchange, 1 => creation]);
+
+    // A node that panics when it is told to exchange with itself loses nothing. A deadlock is no
+    // panic of this probe, so it still fails the scripts.
+    let verdict = property.tolerating_panics(&[[exchange_with_itself(0)]], |property| {
+        property
+            .cases(48)
+            .forall(with_suffix(scripts, &all_shares()), check_totals)
+    });
+    verdict.and_then(|| property.every(shrink::never(repeated_exchanges()), check_closeness))
+}
+
+/// Returns scripts in which n0 and n1 exchange many times, and then both are read.
+fn repeated_exchanges() -> Vec<Vec<Step>> {
+    const EXCHANGES: usize = 30;
+
+    let weightless_peer_is_skipped = [value(0, 8.0), weighted(1, 0.0, 0.0)];
+    let negative_estimate_is_skipped = [value(0, -8.0), weighted(1, 5.0, 1.0)];
+    let equal_estimates_are_skipped = [value(0, 6.0), weighted(1, 2.0, 3.0)];
+
+    let mut scripts = Vec::new();
+    for nodes in [
+        weightless_peer_is_skipped,
+        negative_estimate_is_skipped,
+        equal_estimates_are_skipped,
+    ] {
+        for one_direction in [exchange(0, 1), exchange(1, 0)] {
+            let mut script = nodes.to_vec();
+            script.extend(vec![one_direction; EXCHANGES]);
+            script.extend([shares(0), shares(1)]);
+            scripts.push(script);
+        }
+    }
+    scripts
+}
+
+/// Checks that each node that is read has about the same shares as n0, which is read first.
+fn check_closeness(case: &Case<'_, Script>) -> Result<(), Violation> {
+    const MAX_DISTANCE: f64 = 0.1;
+
+    let mut first_read = None;
+    for (at, _, response) in case.steps() {
+        let Response::shares(shares) = response else { continue };
+        let first = *first_read.get_or_insert(shares);
+
+        let has_near_estimate = (shares.estimate - first.estimate).abs() < MAX_DISTANCE;
+        let has_near_weight = (shares.weight - first.weight).abs() < MAX_DISTANCE;
+        let expected = format!(
+            "an estimate near {} and a weight near {}, like n0",
+            first.estimate, first.weight
+        );
+        ensure!(
+            has_near_estimate && has_near_weight,
+            Violation::new(at, expected, format!("{} and {}", shares.estimate, shares.weight))
+        );
+    }
+    Ok(())
+}
+
+/// R13, R17: `set_local_value` moves the sum of the estimates by the change of the value, also
+/// during another call.
+pub fn set_local_value_adjusts_the_sum_of_estimates(property: &mut PropertyRunner<Script>) -> Verdict {
+    use AverageCall::{Change, Exchange};
+
+    let scripts = among_weighted_nodes(prop_oneof![exchanges(), changes()]);
+    let races = vec![
+        on_three_nodes(&[race(Change(0, 2.0), Exchange(0, 1))]),
+        on_three_nodes(&[race(Change(1, 2.0), Exchange(0, 1))]),
+        // The last change makes the total independent of the order.
+        on_three_nodes(&[race(Change(0, 2.0), Change(0, 4.0)), change(0, 1.0)]),
+    ];
+
+    property
+        .cases(32)
+        .forall(with_suffix(scripts, &all_shares()), check_totals_after_changes)
+        .and_then(|| property.races(races, check_totals_after_changes))
+}
+
+/// Like [`check_totals`], but a violation names R13.
+fn check_totals_after_changes(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let rule = "R13: the sum of the estimates changes by exactly what `set_local_value` adds.";
+    check_totals(case).map_err(|violation| violation.rule(rule))
+}
+
+/// Returns races of two exchanges in opposite directions, in a chain, and with the same peer.
+fn racing_exchanges() -> Vec<Vec<Step>> {
+    use AverageCall::Exchange;
+
+    let rivals = [Exchange(1, 0), Exchange(1, 2), Exchange(2, 1)];
+    rivals
+        .map(|rival| on_three_nodes(&[race(Exchange(0, 1), rival)]))
+        .into()
+}
+
+/// Returns a script in which each node exchanges with the next node in a cycle. The tasks run at
+/// the same time, and all yield at the same lock.
+fn cycle_of_exchanges(pause_at_lock: u16) -> Vec<Step> {
+    let mut exchanges = Vec::new();
+    for node in NODES {
+        let peer = (node + 1) % NODE_COUNT;
+        exchanges.push(PausedExchange {
+            node,
+            peer,
+            pause_at_lock,
+        });
+    }
+    on_three_nodes(&[together(exchanges)])
+}
+
+/// Generates a step with two to five concurrent exchanges, each of which yields at a random lock.
+fn concurrent_exchanges() -> impl Strategy<Value = Step> {
+    let exchange = (distinct_nodes(), PAUSES).prop_map(|((node, peer), pause_at_lock)| PausedExchange {
+        node,
+        peer,
+        pause_at_lock,
+    });
+    vec(exchange, 2..=5).prop_map(together)
+}
+
+/// R12: concurrent exchanges finish, even in a cycle, and keep the sums of the estimates and of the
+/// weights.
+pub fn concurrent_exchanges_conserve_the_totals(property: &mut PropertyRunner<Script>) -> Verdict {
+    let scripts = among_weighted_nodes(concurrent_exchanges());
+
+    let verdict = property
+        .races(racing_exchanges(), check_totals)
+        .and_then(|| property.every(PAUSES.map(cycle_of_exchanges), check_totals))
+        .and_then(|| {
+            property
+                .cases(12)
+                .forall(with_suffix(scripts, &all_shares()), check_totals)
+        });
+    require_movement(property, verdict)
+}
+
+/// R12: two concurrent exchanges have the result of one after the other.
+pub fn exchanges_are_atomic(property: &mut PropertyRunner<Script>) -> Verdict {
+    let verdict = property.atomic(racing_exchanges());
+    require_movement(property, verdict)
+}
+
+/// Fails a vacuous pass by exchanges that do nothing.
+fn require_movement(property: &mut PropertyRunner<Script>, verdict: Verdict) -> Verdict {
+    let script = [value(0, 8.0), value(1, 0.0), exchange(0, 1), shares(1)];
+    let has_moved = |response: &Response| matches!(response, Response::shares(shares) if shares.estimate != 0.0);
+
+    let progress = Progress::new(&script, "an exchange changes nothing", has_moved);
+    property.require_progress(verdict, progress)
+}
