@@ -7,6 +7,21 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
+/// The bucket size of a node, and the number of nodes that store a value.
+pub const K: usize = 20;
+
+/// The first of the nodes whose IDs differ only in their last byte.
+pub const FIRST_SIMILAR: u16 = 256;
+
+/// The number of a node that sends requests but belongs to no network.
+pub const REQUESTER: u16 = 200;
+
+/// The address set without any address. See [`addresses`].
+pub const NO_ADDRESSES: u8 = 0;
+
+/// The address set with 20 addresses. See [`addresses`].
+pub const MANY_ADDRESSES: u8 = 255;
+
 /// The bytes of an identifier or of a key.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Id(pub [u8; 32]);
@@ -14,18 +29,37 @@ pub struct Id(pub [u8; 32]);
 impl fmt::Debug for Id {
     /// Formats a node of a network by its number, and any other ID by its digits.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        for number in [u16::from(self.0[0].reverse_bits()), 256 + u16::from(self.0[31])] {
+        let Id([first_byte, .., last_byte]) = *self;
+        let number_if_ordinary = u16::from(first_byte.reverse_bits());
+        let number_if_similar = FIRST_SIMILAR + u16::from(last_byte);
+        for number in [number_if_ordinary, number_if_similar] {
             if *self == node_id(number) {
                 return write!(f, "n{number}");
             }
         }
+
         let digits: String = self.0.iter().map(|byte| format!("{byte:02x}")).collect();
         write!(f, "id(\"{digits}\")")
     }
 }
 
-/// An ID and its addresses.
-pub type Contact = (Id, Vec<String>);
+/// A `NodeAddr`.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Contact {
+    /// The ID of the node.
+    pub id: Id,
+    /// The addresses of the node.
+    pub addresses: Vec<String>,
+}
+
+/// The results of `Dht::store`, and of a `fetch` of the returned key.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Stored {
+    /// The key that `store` returned.
+    pub key: Id,
+    /// The result of `fetch`.
+    pub fetched: Result<Vec<u8>, ErrorKind>,
+}
 
 /// A `KademliaMessage` without the addresses of its contacts.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -72,22 +106,26 @@ pub struct Found {
     pub max_in_flight: usize,
 }
 
-/// Returns the addresses that `version` stands for: none for 0, 20 for 255, and otherwise one.
+/// Returns the addresses that the number `address_set` stands for. Each set has one address, except
+/// [`NO_ADDRESSES`] and [`MANY_ADDRESSES`], and no two sets share an address.
 #[must_use]
-pub fn addresses(version: u8) -> Vec<String> {
-    let count = match version {
-        0 => 0,
-        255 => 20,
+pub fn addresses(address_set: u8) -> Vec<String> {
+    const FIRST_PORT: u16 = 4001;
+
+    let count = match address_set {
+        NO_ADDRESSES => 0,
+        MANY_ADDRESSES => 20,
         _ => 1,
     };
-    (0..count)
-        .map(|n| format!("/ip4/127.0.0.{version}/tcp/{}", 4001 + n))
+    let ports = FIRST_PORT..FIRST_PORT + count;
+    ports
+        .map(|port| format!("/ip4/127.0.0.{address_set}/tcp/{port}"))
         .collect()
 }
 
-/// Returns a pseudo-random ID.
+/// Returns an ID that depends only on `seed`. Each byte is an output of the generator SplitMix64.
 #[must_use]
-pub fn spread(seed: u64) -> Id {
+pub fn pseudo_random_id(seed: u64) -> Id {
     let mut state = seed;
     Id(std::array::from_fn(|_| {
         state = state.wrapping_add(0x9E37_79B9_7F4A_7C15);
@@ -97,93 +135,103 @@ pub fn spread(seed: u64) -> Id {
     }))
 }
 
-/// The identifier of a node of a network.
+/// Returns the ID of the node with this number.
+///
+/// The ID of an ordinary node starts with the reversed bits of its number, which spreads
+/// consecutive nodes evenly. From [`FIRST_SIMILAR`] on, the number sets only the last byte.
 #[must_use]
 pub fn node_id(number: u16) -> Id {
-    let Id(mut id) = spread(u64::from(number.min(256)) + 1_000_000);
-    match number.to_be_bytes() {
-        [0, low] => id[0] = low.reverse_bits(),
-        [_, low] => id[31] = low,
+    /// Keeps the IDs of nodes apart from the IDs with small seeds, which checks use as keys.
+    const FIRST_SEED: u64 = 1_000_000;
+
+    let seed = FIRST_SEED + u64::from(number.min(FIRST_SIMILAR));
+    let Id(mut bytes) = pseudo_random_id(seed);
+
+    let [_, low_byte] = number.to_be_bytes();
+    if number < FIRST_SIMILAR {
+        bytes[0] = low_byte.reverse_bits();
+    } else {
+        bytes[31] = low_byte;
     }
-    Id(id)
+    Id(bytes)
 }
 
 runner::protocol! {
     /// The operations of EX14.
     pub trait Kademlia {
-        /// The XOR distance.
-        fn xor(a: Id, b: Id) -> Id => "{a:?}.xor_distance(&{b:?})";
-        /// The common prefix.
-        fn common(a: Id, b: Id) -> usize => "{a:?}.common_prefix_length(&{b:?})";
-        /// A bit.
-        fn bit(a: Id, pos: u8) -> bool => "{a:?}.bit_at({pos})";
-        /// That many random identifiers.
+        /// Calls `xor_distance`.
+        fn xor(id: Id, other: Id) -> Id => "{id:?}.xor_distance(&{other:?})";
+        /// Calls `common_prefix_length`.
+        fn common_prefix(id: Id, other: Id) -> usize => "{id:?}.common_prefix_length(&{other:?})";
+        /// Calls `bit_at`.
+        fn bit(id: Id, pos: u8) -> bool => "{id:?}.bit_at({pos})";
+        /// Calls `NodeId::random` `count` times.
         fn random(count: u16) -> Vec<Id> => "(0..{count}).map(|_| NodeId::random())";
-        /// The identifier of a public key.
-        fn public(key: Vec<u8>) -> Id => "NodeId::from_public_key(&{key:?})";
-        /// The key of bytes.
+        /// Calls `NodeId::from_public_key`.
+        fn public_key_id(key: Vec<u8>) -> Id => "NodeId::from_public_key(&{key:?})";
+        /// Calls `Key::from_bytes`.
         fn key(data: Vec<u8>) -> Id => "Key::from_bytes(&{data:?})";
-        /// A key as an identifier.
-        fn key_point(key: Id) -> Id => "Key({key:?}).to_node_id()";
+        /// Calls `Key::to_node_id`.
+        fn key_as_id(key: Id) -> Id => "Key({key:?}).to_node_id()";
 
         /// Replaces the bucket with an empty one.
         fn bucket(k: u16) => "let mut bucket = KBucket::new({k});";
-        /// Adds to it.
-        fn bucket_add(id: Id, version: u8) => { format!("bucket.add(/* {id:?} at {:?} */);", addresses(*version)) };
-        /// Its contacts, sorted.
+        /// Adds a contact to the bucket.
+        fn bucket_add(id: Id, address_set: u8) => { format!("bucket.add(/* {id:?} at {:?} */);", addresses(*address_set)) };
+        /// Returns the contacts of the bucket, sorted.
         fn bucket_nodes() -> Vec<Contact> => "bucket.nodes() /* sorted */";
-        /// Whether it is full.
+        /// Returns whether the bucket is full.
         fn bucket_full() -> bool => "bucket.is_full()";
 
         /// Replaces the table with an empty one.
         fn table(local: Id, k: u16) => "let mut table = RoutingTable::new({local:?}, {k});";
-        /// Adds to it.
-        fn table_add(id: Id, version: u8) => { format!("table.add(/* {id:?} at {:?} */);", addresses(*version)) };
+        /// Adds a contact to the table.
+        fn table_add(id: Id, address_set: u8) => { format!("table.add(/* {id:?} at {:?} */);", addresses(*address_set)) };
         /// Returns the closest contacts, in order.
         fn table_closest(target: Id, count: u16) -> Vec<Id> => "table.closest(&{target:?}, {count})";
-        /// All contacts, sorted.
+        /// Returns all contacts of the table, sorted.
         fn table_all() -> Vec<Contact> => "table.all_nodes() /* sorted */";
-        /// The bucket of an identifier.
+        /// Calls `bucket_index`.
         fn table_bucket(id: Id) -> usize => "table.bucket_index(&{id:?})";
 
         /// Makes a network of nodes that know each other as well as their buckets allow.
         fn network(size: u16) => "// a network of {size} nodes, each pinged by up to 20 others of every prefix length";
         /// Bootstraps a node. Nodes are created on first use.
-        fn join(n: u16, through: u16) -> Result<(), ErrorKind> => "n{n}.bootstrap(n{through}).await";
+        fn join(node: u16, through: u16) -> Result<(), ErrorKind> => "n{node}.bootstrap(n{through}).await";
         /// Makes requests to a node fail.
-        fn kill(n: u16) => "// n{n} dies";
+        fn kill(node: u16) => "// n{node} dies";
         /// Makes a dead node answer again, with the state that it had.
-        fn revive(n: u16) => "// n{n} answers again";
+        fn revive(node: u16) => "// n{node} answers again";
         /// Makes a node die when it is next sent a `Store`.
-        fn kill_at_store(n: u16) => "// n{n} will die just before it receives a Store";
+        fn kill_at_store(node: u16) => "// n{node} will die just before it receives a Store";
         /// Creates a node without a network.
-        fn standalone(n: u16) => "let mut n{n} = KademliaNode::new(/* the ID of n{n} */);";
+        fn standalone(node: u16) => "let mut n{node} = KademliaNode::new(/* the ID of n{node} */);";
         /// Pings a node from the given addresses.
-        fn ping_from(n: u16, from: Id, version: u8) => { format!("n{n}.handle_message(/* {from:?} at {:?} */, Ping);", addresses(*version)) };
+        fn ping_from(node: u16, from: Id, address_set: u8) => { format!("n{node}.handle_message(/* {from:?} at {:?} */, Ping);", addresses(*address_set)) };
         /// Returns the addresses that a node reports for a contact.
-        fn addresses_of(n: u16, id: Id) -> Option<Vec<String>> => "n{n}.handle_message(n200, FindNode({id:?})) /* the addresses listed for {id:?} */";
+        fn addresses_of(node: u16, id: Id) -> Option<Vec<String>> => "n{node}.handle_message(n200, FindNode({id:?})) /* the addresses listed for {id:?} */";
         /// Passes a message to a node.
-        fn handle(n: u16, from: Id, message: Message) -> Option<Message> => "n{n}.handle_message({from:?}, {message:?})";
+        fn handle(node: u16, from: Id, message: Message) -> Option<Message> => "n{node}.handle_message({from:?}, {message:?})";
         /// Stores values under many keys at a node. Returns how many it then does not return.
-        fn count_lost_values(n: u16, keys: u32) -> usize => "/* for {keys} keys */ n{n}.handle_message(n1, Store(..)); /* then the keys without a ValueFound from */ n{n}.handle_message(n1, FindValue(..))";
+        fn count_lost_values(node: u16, keys: u32) -> usize => "/* for {keys} keys */ n{node}.handle_message(n1, Store(..)); /* then the keys without a ValueFound from */ n{node}.handle_message(n1, FindValue(..))";
         /// Puts values under many keys at a node. Returns how many acknowledged ones it then does
         /// not get.
-        fn count_lost_puts(n: u16, keys: u32) -> usize => "/* for {keys} keys */ n{n}.put(..).await; /* then the keys without a value from */ n{n}.get(..).await";
-        /// A lookup.
-        fn find(n: u16, target: Id) -> Found => "n{n}.find_node({target:?}).await";
-        /// Puts a value; gives the nodes that were asked to store it, sorted.
-        fn put(n: u16, key: Id, value: Vec<u8>) -> Result<Vec<Id>, ErrorKind> => "n{n}.put(Key({key:?}), vec!{value:?}).await /* the recipients of Store */";
+        fn count_lost_puts(node: u16, keys: u32) -> usize => "/* for {keys} keys */ n{node}.put(..).await; /* then the keys without a value from */ n{node}.get(..).await";
+        /// Calls `find_node`.
+        fn find(node: u16, target: Id) -> Found => "n{node}.find_node({target:?}).await";
+        /// Calls `put`. Returns the nodes that a `Store` has reached, sorted.
+        fn put(node: u16, key: Id, value: Vec<u8>) -> Result<Vec<Id>, ErrorKind> => "n{node}.put(Key({key:?}), vec!{value:?}).await /* the recipients of Store */";
         /// Gets a value.
-        fn get(n: u16, key: Id) -> Result<Option<Vec<u8>>, ErrorKind> => "n{n}.get(&Key({key:?})).await";
+        fn get(node: u16, key: Id) -> Result<Option<Vec<u8>>, ErrorKind> => "n{node}.get(&Key({key:?})).await";
 
         /// Stores and fetches data with a `Dht`.
-        fn dht(data: Vec<u8>) -> (Id, Result<Vec<u8>, ErrorKind>) => "{{ let key = dht.store(&{data:?}).await?; (key, dht.fetch(&key).await) }}";
+        fn dht(data: Vec<u8>) -> Stored => "{{ let key = dht.store(&{data:?}).await?; (key, dht.fetch(&key).await) }}";
         /// Fetches a key from the `Dht`.
         fn dht_fetch(key: Id) -> Result<Vec<u8>, ErrorKind> => "dht.fetch(&Key({key:?})).await";
         /// Stores many items with the `Dht`. Returns how many acknowledged ones it then does not
         /// fetch.
         fn count_lost_items(items: u32) -> usize => "/* for {items} items */ dht.store(..).await; /* then the items that do not come back from */ dht.fetch(..).await";
-        /// The peers of a `Dht` that is alone.
+        /// Calls `known_peers`.
         fn dht_peers() -> usize => "dht.known_peers()";
     }
     setup = |script| runner::default_setup(script, &[

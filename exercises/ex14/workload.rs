@@ -1,25 +1,33 @@
 //! The timed workload.
 
 use ex14::{NodeAddr, NodeId, RoutingTable};
+use ex14_protocol::{K, addresses, pseudo_random_id};
 use runner::Work;
 
 runner::workloads! { closest }
 
-/// The 20 closest of `size` contacts to 20 targets; sums bytes of the farthest.
+/// Finds the 20 closest of `size` contacts for each of 20 targets. Returns a checksum of the
+/// farthest contact in each result.
 fn closest(size: usize) -> Work {
+    const TARGET_SEEDS: std::ops::Range<u64> = 5000..5020;
+    let id_from = |seed| NodeId(pseudo_random_id(seed).0);
+
     let mut table = RoutingTable::new(NodeId([0; 32]), size);
-    for number in 0..size as u64 {
-        let id = ex14_protocol::spread(number + 1);
+    for seed in 1..=size as u64 {
         table.add(NodeAddr {
-            id: NodeId(id.0),
-            addresses: ex14_protocol::addresses(1),
+            id: id_from(seed),
+            addresses: addresses(1),
         });
     }
-    let targets: Vec<NodeId> = (0..20)
-        .map(|number| NodeId(ex14_protocol::spread(5000 + number).0))
-        .collect();
+    let targets: Vec<NodeId> = TARGET_SEEDS.map(id_from).collect();
+
     runner::work(move || {
-        let last = targets.iter().filter_map(|target| table.closest(target, 20).pop());
-        last.map(|node| u64::from(node.id.0[0]) + 1).sum()
+        let mut checksum = 0;
+        for target in &targets {
+            if let Some(farthest) = table.closest(target, K).pop() {
+                checksum += u64::from(farthest.id.0[0]) + 1;
+            }
+        }
+        checksum
     })
 }

@@ -1,222 +1,178 @@
-//! Checks of `handle_message`.
+//! Checks of the responses of `handle_message`.
 
-use ex14_protocol::{Id, Message, Response, Script, Step, node_id, spread, steps::*};
+use ex14_protocol::{Id, K, MANY_ADDRESSES, Message, REQUESTER, Response, Script, Step, node_id, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink};
-use proptest::{collection::vec, prelude::*};
+use proptest::{collection::vec, prelude::*, sample::select};
 use std::collections::BTreeSet;
 
-use crate::judge::{K, LONG_VALUE, SIMILAR, any_id, distance};
+use crate::judge::metric::{any_id, fixed_key, sort_by_distance};
 
-/// The number of the requesting node.
-const REQUESTER: u16 = 200;
-/// Nodes below this number are more than [`K`], but overflow no bucket of node 0.
-const CONTACTS: u16 = 37;
-/// More values than a store of 1,024, 65,536 or 100,000 keeps.
-const BURST: u32 = 110_000;
+/// The nodes below this number are more than [`K`], but overflow no bucket of n0.
+pub const CONTACTS: u16 = 37;
 
-fn receive(from: u16, message: Message) -> Step {
-    handle(0, node_id(from), message)
+/// Returns the step in which n0 handles `message` from the node `sender`.
+pub fn receive(sender: u16, message: Message) -> Step {
+    handle(0, node_id(sender), message)
+}
+
+/// Returns the steps in which each of `senders` pings n0.
+pub fn pings_from(senders: impl IntoIterator<Item = u16>) -> Vec<Step> {
+    senders
+        .into_iter()
+        .map(|sender| receive(sender, Message::Ping))
+        .collect()
+}
+
+/// Returns one response of each kind. The lists of contacts are `listed`.
+pub fn all_responses(listed: &[Id]) -> Vec<Message> {
+    vec![
+        Message::Pong,
+        Message::StoreAck,
+        Message::NodesFound(listed.to_vec()),
+        Message::ValueFound(vec![1]),
+        Message::ValueNotFound(listed.to_vec()),
+    ]
 }
 
 /// R5: `Ping` is answered with `Pong`, `Store` with `StoreAck`.
 pub fn ping_and_store_are_acknowledged(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = (any_id(), vec(any::<u8>(), 0..9))
+    let scripts = (any_id(), vec(any::<u8>(), 0..9))
         .prop_map(|(key, value)| vec![receive(1, Message::Ping), receive(2, Message::Store(key, value))]);
-    let examples = [[vec![], vec![1], vec![1], vec![2]]
-        .map(|value| [receive(1, Message::Store(spread(0), value)), receive(1, Message::Ping)])
-        .concat()];
-    property
-        .cases(32)
-        .forall(script, matches_reference)
-        .and_then(|| property.every(shrink::if_short(examples), matches_reference))
+
+    let mut repeated_request_is_not_acknowledged = Vec::new();
+    for value in [vec![], vec![1], vec![1], vec![2]] {
+        let store = Message::Store(fixed_key(), value);
+        repeated_request_is_not_acknowledged.extend([receive(1, store), receive(1, Message::Ping)]);
+    }
+
+    property.cases(32).forall(scripts, matches_reference).and_then(|| {
+        property.every(
+            shrink::if_short([repeated_request_is_not_acknowledged]),
+            matches_reference,
+        )
+    })
 }
 
 /// R5: `handle_message` returns `None` for a response.
 pub fn handle_message_returns_none_for_a_response(property: &mut PropertyRunner<Script>) -> Verdict {
-    let message = prop_oneof![
-        Just(Message::Pong),
-        Just(Message::StoreAck),
-        Just(Message::NodesFound(vec![node_id(7)])),
-        Just(Message::ValueFound(vec![1])),
-        Just(Message::ValueNotFound(vec![node_id(7)])),
-    ];
-    property.cases(32).forall(
-        vec(message, 1..6).prop_map(|responses| responses.into_iter().map(|response| receive(1, response)).collect()),
-        matches_reference,
-    )
+    let step = select(all_responses(&[node_id(7)])).prop_map(|response| receive(1, response));
+    property.cases(32).forall(vec(step, 1..6), matches_reference)
 }
 
-/// Generates pings, too few to overflow a bucket, followed by a request.
-fn pings_then_request(question: fn(Id) -> Message) -> impl Strategy<Value = Vec<Step>> {
-    let contacts = vec(1..CONTACTS, 0..60);
-    (contacts, any_id()).prop_map(move |(contacts, target)| {
-        let pings = contacts.into_iter().map(|n| receive(n, Message::Ping));
-        pings.chain([receive(REQUESTER, question(target))]).collect()
+/// Generates pings, too few to overflow a bucket, followed by a `request` for a random target.
+fn pings_then_request(request: fn(Id) -> Message) -> impl Strategy<Value = Vec<Step>> {
+    (vec(1..CONTACTS, 0..60), any_id()).prop_map(move |(senders, target)| {
+        let mut script = pings_from(senders);
+        script.push(receive(REQUESTER, request(target)));
+        script
     })
 }
 
-/// Checks that responses list the 20 closest contacts. The requester may be left out.
+/// Returns scripts in which n0 has more than 20 contacts, and gets a `request` from a stranger and
+/// from a contact. The target is the ID of n0, of a contact or of the stranger.
+fn known_target_is_special(request: fn(Id) -> Message) -> [Vec<Step>; 3] {
+    [0, 7, REQUESTER].map(|target| {
+        let message = request(node_id(target));
+
+        let mut script = pings_from(0..CONTACTS);
+        script.extend([receive(REQUESTER, message.clone()), receive(3, message)]);
+        script
+    })
+}
+
+/// Checks that n0 answers `FindNode` and `FindValue` with the closest of the nodes that have sent
+/// it a message. The script must store no value.
 fn lists_the_closest(case: &Case<'_, Script>) -> Result<(), Violation> {
-    let mut known = BTreeSet::new();
-    for (at, step, seen) in case.steps() {
-        let (Step::handle { n, from, message }, Response::handle(seen)) = (step, seen) else {
+    let mut contacts = BTreeSet::new();
+    for (at, step, response) in case.steps() {
+        let (Step::handle { node: 0, from, message }, Response::handle(reply)) = (step, response) else {
             continue;
         };
-        let own = node_id(*n);
-        known.insert((*n, *from));
-        let (target, listed) = match (message, seen) {
-            (Message::FindNode(target), Some(Message::NodesFound(listed))) => (target, listed),
-            (Message::FindValue(target), Some(Message::ValueNotFound(listed))) => (target, listed),
-            (Message::FindNode(_), _) => return Err(Violation::new(at, "Some(NodesFound(..))", format!("{seen:?}"))),
-            (Message::FindValue(_), _) => {
-                return Err(Violation::new(at, "Some(ValueNotFound(..))", format!("{seen:?}")));
-            }
-            _ => continue,
-        };
-        let mut contacts: Vec<Id> = known
-            .iter()
-            .filter(|(of, id)| of == n && *id != own)
-            .map(|(_, id)| *id)
-            .collect();
-        contacts.sort_by_cached_key(|id| distance(id, target));
-        let mut actual = listed.clone();
-        actual.sort_by_cached_key(|id| distance(id, target));
-        let closest = &contacts[..contacts.len().min(K)];
-        let others = |ids: &[Id]| Vec::from_iter(ids.iter().copied().filter(|id| id != from).take(K));
-        if actual != closest && actual != others(closest) && actual != others(&contacts) {
-            return Err(Violation::new(
-                at,
-                format!("{closest:?} in any order; the requester may be left out"),
-                format!("{actual:?}"),
-            ));
+        if *from != node_id(0) {
+            contacts.insert(*from);
         }
-    }
-    Ok(())
-}
 
-/// R5, R6: every sender becomes a contact, and `FindNode` returns the 20 closest contacts.
-pub fn find_node_request_returns_the_closest_contacts(property: &mut PropertyRunner<Script>) -> Verdict {
-    let key = spread(0);
-    let messages = [
-        Message::Pong,
-        Message::StoreAck,
-        Message::NodesFound(Vec::new()),
-        Message::ValueFound(vec![1]),
-        Message::ValueNotFound(Vec::new()),
-        Message::FindNode(key),
-        Message::FindValue(key),
-        Message::Store(key, vec![1]),
-        Message::FindValue(key),
-    ];
-    let senders = (1..)
-        .zip(messages)
-        .flat_map(|(n, message)| [receive(n, message), addresses_of(0, node_id(n))])
-        .collect();
-    let moves = [1, 255, 2]
-        .map(|version| [ping_from(0, node_id(1), version), addresses_of(0, node_id(1))])
-        .concat();
-    let examples = with_many_contacts(Message::FindNode);
-    property
-        .cases(48)
-        .forall(pings_then_request(Message::FindNode), lists_the_closest)
-        .and_then(|| property.every(shrink::if_short(examples), lists_the_closest))
-        .and_then(|| property.every(shrink::if_short([senders, moves]), knows_the_same_addresses))
-}
-
-/// R5, R6: `FindValue` for an unknown key returns the 20 closest contacts.
-pub fn find_value_of_an_unknown_key_returns_contacts(property: &mut PropertyRunner<Script>) -> Verdict {
-    let examples = with_many_contacts(Message::FindValue);
-    property
-        .cases(48)
-        .forall(pings_then_request(Message::FindValue), lists_the_closest)
-        .and_then(|| property.every(shrink::if_short(examples), lists_the_closest))
-}
-
-/// R5: `FindValue` is answered with the value stored last under that key.
-pub fn find_value_returns_the_stored_value(property: &mut PropertyRunner<Script>) -> Verdict {
-    let storing = vec((0..3_u64, vec(any::<u8>(), 0..5)), 1..8);
-    let script = storing.prop_map(|storing| {
-        let key = spread;
-        let stores = storing
-            .clone()
-            .into_iter()
-            .map(|(number, value)| receive(1, Message::Store(key(number), value)));
-        let asks = storing
-            .into_iter()
-            .map(|(number, _)| receive(2, Message::FindValue(key(number))));
-        stores.chain(asks).collect::<Vec<Step>>()
-    });
-    let store = |from, key, value| receive(from, Message::Store(key, value));
-    let read = |key| receive(2, Message::FindValue(key));
-    let (a, b) = (node_id(SIMILAR), node_id(SIMILAR + 1));
-    let examples = [
-        vec![
-            store(1, a, vec![1, 2]),
-            store(1, b, vec![3]),
-            read(a),
-            read(a),
-            store(2, a, vec![0]),
-            read(a),
-            store(1, a, Vec::new()),
-            read(a),
-            read(b),
-        ],
-        (1..CONTACTS)
-            .map(|n| receive(n, Message::Ping))
-            .chain([store(1, node_id(255), vec![1]), read(node_id(255))])
-            .collect(),
-        vec![store(1, a, vec![7; LONG_VALUE]), read(a)],
-    ];
-    property
-        .cases(64)
-        .forall(script, returns_the_last_value)
-        .and_then(|| property.every(shrink::if_short(examples), returns_the_last_value))
-        .and_then(|| property.burst(&[count_lost_values(0, BURST)], returns_the_last_value))
-}
-
-fn returns_the_last_value(case: &Case<'_, Script>) -> Result<(), Violation> {
-    let mut kept = std::collections::BTreeMap::new();
-    for (at, step, seen) in case.steps() {
-        match (step, seen) {
-            (
-                Step::handle {
-                    n,
-                    message: Message::Store(key, value),
-                    ..
-                },
-                _,
-            ) => {
-                kept.insert((*n, *key), value);
+        let wrong_reply = |expected: &str| Err(Violation::new(at, expected, format!("{reply:?}")));
+        match (message, reply) {
+            (Message::FindNode(target), Some(Message::NodesFound(listed)))
+            | (Message::FindValue(target), Some(Message::ValueNotFound(listed))) => {
+                check_listed_contacts(at, &contacts, from, target, listed)?;
             }
-            (
-                Step::handle {
-                    n,
-                    message: Message::FindValue(key),
-                    ..
-                },
-                Response::handle(answer),
-            ) => {
-                let expected = kept.get(&(*n, *key)).map(|value| Message::ValueFound((*value).clone()));
-                if expected.is_some() && *answer != expected {
-                    return Err(Violation::wrong_value(at, expected, answer));
-                }
-            }
-            (_, Response::count_lost_values(lost @ 1..)) => return Err(Violation::wrong_value(at, 0, lost)),
+            (Message::FindNode(_), _) => return wrong_reply("Some(NodesFound(..))"),
+            (Message::FindValue(_), _) => return wrong_reply("Some(ValueNotFound(..))"),
             _ => {}
         }
     }
     Ok(())
 }
 
-/// Returns scripts with more than 20 contacts, in which the target is the ID of the local node, a
-/// contact or the requester.
-fn with_many_contacts(request: fn(Id) -> Message) -> [Vec<Step>; 3] {
-    [0, 7, REQUESTER].map(|target| {
-        (0..CONTACTS)
-            .map(|n| receive(n, Message::Ping))
-            .chain([REQUESTER, 3].map(|from| receive(from, request(node_id(target)))))
-            .collect()
-    })
+/// Checks that `listed` has the 20 `contacts` closest to `target`, in any order. The `requester`
+/// may be left out, and the next contact may then take its place.
+fn check_listed_contacts(
+    at: usize,
+    contacts: &BTreeSet<Id>,
+    requester: &Id,
+    target: &Id,
+    listed: &[Id],
+) -> Result<(), Violation> {
+    let mut by_distance = Vec::from_iter(contacts.clone());
+    sort_by_distance(&mut by_distance, target);
+    let closest = &by_distance[..by_distance.len().min(K)];
+
+    let without_requester =
+        |ids: &[Id]| -> Vec<Id> { ids.iter().copied().filter(|id| id != requester).take(K).collect() };
+    let allowed = [
+        closest.to_vec(),
+        without_requester(closest),
+        without_requester(&by_distance),
+    ];
+
+    let mut actual = listed.to_vec();
+    sort_by_distance(&mut actual, target);
+    if allowed.contains(&actual) {
+        return Ok(());
+    }
+    let expected = format!("{closest:?} in any order; the requester may be left out");
+    Err(Violation::new(at, expected, format!("{actual:?}")))
+}
+
+/// R5, R6: every sender becomes a contact, and `FindNode` returns the 20 closest contacts.
+pub fn find_node_request_returns_the_closest_contacts(property: &mut PropertyRunner<Script>) -> Verdict {
+    let mut known_sender_keeps_its_addresses = Vec::new();
+    for address_set in [1, MANY_ADDRESSES, 2] {
+        known_sender_keeps_its_addresses.extend([ping_from(0, node_id(1), address_set), addresses_of(0, node_id(1))]);
+    }
+    let learning = [some_senders_are_not_learned(), known_sender_keeps_its_addresses];
+
+    property
+        .cases(48)
+        .forall(pings_then_request(Message::FindNode), lists_the_closest)
+        .and_then(|| {
+            property.every(
+                shrink::if_short(known_target_is_special(Message::FindNode)),
+                lists_the_closest,
+            )
+        })
+        .and_then(|| property.every(shrink::if_short(learning), knows_the_same_addresses))
+}
+
+/// Returns a script in which each kind of message comes from a new sender, whose addresses n0 must
+/// then know. `FindValue` comes once without a stored value, and once with one.
+fn some_senders_are_not_learned() -> Vec<Step> {
+    let key = fixed_key();
+    let mut messages = all_responses(&[]);
+    messages.extend([
+        Message::FindNode(key),
+        Message::FindValue(key),
+        Message::Store(key, vec![1]),
+        Message::FindValue(key),
+    ]);
+
+    let mut script = Vec::new();
+    for (sender, message) in (1..).zip(messages) {
+        script.extend([receive(sender, message), addresses_of(0, node_id(sender))]);
+    }
+    script
 }
 
 /// Compares only the results of `addresses_of` with the reference.
@@ -229,4 +185,17 @@ fn knows_the_same_addresses(case: &Case<'_, Script>) -> Result<(), Violation> {
         }
     }
     Ok(())
+}
+
+/// R5, R6: `FindValue` for an unknown key returns the 20 closest contacts.
+pub fn find_value_of_an_unknown_key_returns_contacts(property: &mut PropertyRunner<Script>) -> Verdict {
+    property
+        .cases(48)
+        .forall(pings_then_request(Message::FindValue), lists_the_closest)
+        .and_then(|| {
+            property.every(
+                shrink::if_short(known_target_is_special(Message::FindValue)),
+                lists_the_closest,
+            )
+        })
 }

@@ -1,131 +1,206 @@
 //! Checks of a routing table without a network.
 
-use ex14_protocol::{Id, Response, Script, Step, node_id, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink};
+use ex14_protocol::{Contact, FIRST_SIMILAR, Id, K, MANY_ADDRESSES, Response, Script, Step, node_id, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation, assuming, ensure, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
 
-use crate::judge::{SIMILAR, any_id, branching, prefix};
+use crate::judge::metric::{BITS, any_id, prefix_length, with_common_prefix};
 
+/// The ID of the node that owns the table.
 pub const LOCAL: Id = Id([0x5A; 32]);
+/// The bucket size of most tables.
+pub const USUAL_K: u16 = K as u16;
+
+/// The local ID, the bucket size and the added IDs of the table in a script.
+pub struct Table {
+    pub local: Id,
+    pub capacity: usize,
+    /// The IDs other than `local` that were added, including those that a full bucket has dropped.
+    pub added: BTreeSet<Id>,
+}
+
+impl Table {
+    /// Returns the table that the driver has before any step.
+    pub fn initial() -> Self {
+        Self {
+            local: Id([0; 32]),
+            capacity: K,
+            added: BTreeSet::new(),
+        }
+    }
+
+    pub fn apply(&mut self, step: &Step) {
+        match *step {
+            Step::table { local, k } => {
+                *self = Self {
+                    local,
+                    capacity: k.into(),
+                    added: BTreeSet::new(),
+                }
+            }
+            Step::table_add { id, .. } if id != self.local => {
+                self.added.insert(id);
+            }
+            _ => {}
+        }
+    }
+
+    /// Returns the bucket of `id`, as the length of its common prefix with the local ID.
+    pub fn bucket_of(&self, id: &Id) -> usize {
+        prefix_length(&self.local, id)
+    }
+
+    /// Counts the `ids` that belong into `bucket`.
+    pub fn count_in_bucket(&self, ids: &BTreeSet<Id>, bucket: usize) -> usize {
+        ids.iter().filter(|id| self.bucket_of(id) == bucket).count()
+    }
+}
 
 /// Generates IDs that share few or many leading bits with the local ID.
-pub fn contact() -> impl Strategy<Value = Id> {
-    let bits = prop_oneof![0..4_usize, 0..256_usize];
-    (bits, 0..1000_u64).prop_map(|(bits, seed)| branching(LOCAL, bits, seed))
+pub fn any_contact() -> impl Strategy<Value = Id> {
+    let shared_bits = prop_oneof![0..4_usize, 0..BITS];
+    (shared_bits, 0..1000_u64).prop_map(|(shared_bits, seed)| with_common_prefix(LOCAL, shared_bits, seed))
+}
+
+/// Generates IDs in the four farthest buckets. Each bucket has one ID for each of `seeds`.
+pub fn far_contact(seeds: Range<u64>) -> impl Strategy<Value = Id> {
+    (0..4_usize, seeds).prop_map(|(shared_bits, seed)| with_common_prefix(LOCAL, shared_bits, seed))
+}
+
+/// Returns one ID for each bucket.
+pub fn one_contact_per_bucket() -> impl Iterator<Item = Id> {
+    (0..BITS).map(|shared_bits| with_common_prefix(LOCAL, shared_bits, 0))
+}
+
+/// Returns a script that adds `contacts` to a new table with this bucket size, and runs `queries`.
+pub fn filled_table(capacity: u16, contacts: impl IntoIterator<Item = Id>, queries: &[Step]) -> Vec<Step> {
+    let mut script = vec![table(LOCAL, capacity)];
+    script.extend(contacts.into_iter().map(|id| table_add(id, 1)));
+    script.extend_from_slice(queries);
+    script
+}
+
+/// Returns a target among the IDs that differ only in their last byte.
+pub fn similar_target() -> Id {
+    node_id(FIRST_SIMILAR + 14)
+}
+
+/// Returns a script with distances that differ only in the last byte, and with a query that is
+/// repeated after an addition.
+pub fn distance_is_truncated_or_result_is_cached() -> Vec<Step> {
+    let target = similar_target();
+    let contacts = (FIRST_SIMILAR..FIRST_SIMILAR + 10).map(node_id);
+    filled_table(
+        USUAL_K,
+        contacts,
+        &[table_closest(target, 4), table_add(target, 1), table_closest(target, 4)],
+    )
+}
+
+/// Returns whether a script starts by setting the local ID. Shrinking may remove that step.
+fn starts_with_a_table(steps: &[&Step]) -> bool {
+    matches!(steps.first(), Some(Step::table { .. }))
 }
 
 /// R4: `closest` gives the nearest of all contacts, nearest first, and all if there are fewer.
 pub fn closest_returns_contacts_by_distance(property: &mut PropertyRunner<Script>) -> Verdict {
-    // 20 contacts at most: no bucket overflows.
-    let targets = vec((prop_oneof![any_id(), contact()], 0..24_u16), 1..4);
-    let script = (vec(contact(), 0..20), targets).prop_map(|(contacts, targets)| {
-        let adding = contacts.into_iter().map(|id| table_add(id, 1));
-        let asking = targets.into_iter().map(|(target, count)| table_closest(target, count));
-        [table(LOCAL, 20)]
-            .into_iter()
-            .chain(adding)
-            .chain(asking)
-            .collect::<Vec<Step>>()
-    });
-    let near = node_id(SIMILAR + 14);
-    let examples = [
-        // Distances that differ only in the last byte, and a repeated query after an addition.
-        filled_table(
-            20,
-            (SIMILAR..SIMILAR + 10).map(node_id),
-            &[table_closest(near, 4), table_add(near, 1), table_closest(near, 4)],
-        ),
-        filled_table(
-            300,
-            (0..270).map(node_id),
-            &[table_closest(near, 21), table_closest(near, 1000)],
-        ),
-        filled_table(
-            1,
-            (0..256).map(|bits| branching(LOCAL, bits, 0)),
-            &[table_closest(LOCAL, 3), table_closest(near, 256)],
-        ),
+    let any_target = prop_oneof![any_id(), any_contact()];
+    let query = (any_target, 0..24_u16).prop_map(|(target, count)| table_closest(target, count));
+    // With fewer than `K` contacts, no bucket overflows.
+    let scripts = (vec(any_contact(), 0..K), vec(query, 1..4))
+        .prop_map(|(contacts, queries)| filled_table(USUAL_K, contacts, &queries));
+
+    let target = similar_target();
+    let result_is_limited = filled_table(
+        300,
+        (0..270).map(node_id),
+        &[table_closest(target, 21), table_closest(target, 1000)],
+    );
+    let some_buckets_are_skipped = filled_table(
+        1,
+        one_contact_per_bucket(),
+        &[table_closest(LOCAL, 3), table_closest(target, 256)],
+    );
+    let fixed = [
+        distance_is_truncated_or_result_is_cached(),
+        result_is_limited,
+        some_buckets_are_skipped,
     ];
+
     property
         .cases(96)
-        .forall(script, matches_reference)
-        .and_then(|| property.every(shrink::if_short(examples), matches_reference))
+        .forall(scripts, matches_reference)
+        .and_then(|| property.every(shrink::if_short(fixed), matches_reference))
 }
 
 /// R4: the local node is never a contact, even if it is added.
 pub fn routing_table_excludes_the_local_node(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = vec(contact(), 0..4).prop_map(|contacts| {
-        let adding = contacts.into_iter().map(|id| table_add(id, 1));
-        let own = [
-            table_add(LOCAL, 1),
-            table_add(branching(LOCAL, 255, 0), 1),
-            table_add(LOCAL, 2),
-            table_all(),
-            table_closest(LOCAL, 20),
-        ];
-        [table(LOCAL, 20)]
-            .into_iter()
-            .chain(adding)
-            .chain(own)
-            .collect::<Vec<Step>>()
-    });
-    property.cases(64).forall(script, |case: &Case<'_, Script>| {
-        // Shrinking must keep the step that sets the local ID.
-        match case.steps().next() {
-            Some((_, Step::table { .. }, _)) => matches_reference(case),
-            _ => Ok(()),
-        }
-    })
+    let nearest_neighbour = with_common_prefix(LOCAL, BITS - 1, 0);
+    let ending = [
+        table_add(LOCAL, 1),
+        table_add(nearest_neighbour, 1),
+        table_add(LOCAL, 2),
+        table_all(),
+        table_closest(LOCAL, USUAL_K),
+    ];
+
+    let scripts = vec(any_contact(), 0..4).prop_map(|contacts| filled_table(USUAL_K, contacts, &ending));
+    property
+        .cases(64)
+        .forall(scripts, assuming(starts_with_a_table, matches_reference))
 }
 
 /// R4: identifiers have the same bucket if and only if they share equally many leading bits with
 /// the local one.
 pub fn each_prefix_length_has_a_bucket(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = vec(contact(), 2..12).prop_map(|ids| {
-        let asking = ids.into_iter().map(table_bucket);
-        [table(LOCAL, 20)].into_iter().chain(asking).collect::<Vec<Step>>()
-    });
-    let examples = [[table(LOCAL, 20)]
-        .into_iter()
-        .chain((0..256).map(|bits| table_bucket(branching(LOCAL, bits, 0))))
-        .collect()];
+    let queries = vec(any_contact().prop_map(table_bucket), 2..12);
+    let scripts = queries.prop_map(|queries| filled_table(USUAL_K, [], &queries));
+
+    let all_buckets: Vec<Step> = one_contact_per_bucket().map(table_bucket).collect();
+    let two_lengths_share_a_bucket = filled_table(USUAL_K, [], &all_buckets);
+
+    let check = assuming(starts_with_a_table, buckets_match_prefixes);
     property
         .cases(96)
-        .forall(script, buckets_match_prefixes)
-        .and_then(|| property.every(shrink::if_short(examples), buckets_match_prefixes))
+        .forall(scripts, &check)
+        .and_then(|| property.every(shrink::if_short([two_lengths_share_a_bucket]), &check))
 }
 
+/// Checks that two IDs get the same bucket index if and only if they share equally many bits with
+/// the local ID. Any numbering of the buckets is valid.
 fn buckets_match_prefixes(case: &Case<'_, Script>) -> Result<(), Violation> {
-    // Shrinking must keep the step that sets the local ID. Any numbering of buckets is valid.
-    let Some((_, Step::table { .. }, _)) = case.steps().next() else {
-        return Ok(());
-    };
-    let (mut local, mut known) = (Id([0; 32]), BTreeMap::new());
-    for (at, step, seen) in case.steps() {
-        match (step, seen) {
-            (Step::table { local: id, .. }, _) => (local, known) = (*id, BTreeMap::new()),
-            (Step::table_bucket { id }, Response::table_bucket(bucket)) if *id != local => {
-                let bits = prefix(&local, id);
-                let clash = known
-                    .iter()
-                    .find(|(other, number)| (**other == bits) != (**number == *bucket));
-                if let Some((other, number)) = clash {
-                    let relation = if *other == bits {
-                        "the same bucket"
-                    } else {
-                        "different buckets"
-                    };
-                    return Err(Violation::new(
-                        at,
-                        format!("{relation} for prefix lengths {bits} and {other}"),
-                        format!("buckets {bucket} and {number}"),
-                    ));
-                }
-                known.insert(bits, *bucket);
-            }
-            _ => {}
+    let mut table = Table::initial();
+    let mut index_of_length = BTreeMap::new();
+    for (at, step, response) in case.steps() {
+        table.apply(step);
+        let (Step::table_bucket { id }, &Response::table_bucket(index)) = (step, response) else {
+            continue;
+        };
+        if *id == table.local {
+            continue;
         }
+
+        let length = table.bucket_of(id);
+        for (&earlier_length, &earlier_index) in &index_of_length {
+            let is_same_length = length == earlier_length;
+            let is_same_index = index == earlier_index;
+            if is_same_length != is_same_index {
+                let relation = if is_same_length {
+                    "the same bucket"
+                } else {
+                    "different buckets"
+                };
+                let expected = format!("{relation} for prefix lengths {length} and {earlier_length}");
+                return Err(Violation::new(
+                    at,
+                    expected,
+                    format!("buckets {index} and {earlier_index}"),
+                ));
+            }
+        }
+        index_of_length.insert(length, index);
     }
     Ok(())
 }
@@ -133,98 +208,77 @@ fn buckets_match_prefixes(case: &Case<'_, Script>) -> Result<(), Violation> {
 /// R4, R3: each bucket holds up to `k` of the contacts of its prefix length, whatever happens to
 /// the others.
 pub fn full_bucket_does_not_affect_other_buckets(property: &mut PropertyRunner<Script>) -> Verdict {
-    let contact = (0..4_usize, 0..1000_u64).prop_map(|(bits, seed)| branching(LOCAL, bits, seed));
-    let script = (1..6_u16, vec(contact, 1..40)).prop_map(|(k, contacts)| {
-        let adding = contacts.into_iter().map(|id| table_add(id, 1));
-        [table(LOCAL, k)]
-            .into_iter()
-            .chain(adding)
-            .chain([table_all()])
-            .collect::<Vec<Step>>()
-    });
-    let examples = [
-        filled_table(25, (0..64).map(node_id), &[table_all()]),
-        filled_table(
-            2,
-            (0..24).map(|n| branching(LOCAL, 248 + n % 8, n as u64)),
-            &[table_all()],
-        ),
-    ];
-    property
-        .cases(96)
-        .forall(script, buckets_are_filled)
-        .and_then(|| property.every(shrink::if_short(examples), buckets_are_filled))
+    let scripts = (1..6_u16, vec(far_contact(0..1000), 1..40))
+        .prop_map(|(capacity, contacts)| filled_table(capacity, contacts, &[table_all()]));
+
+    let capacity_is_limited = filled_table(25, (0..64).map(node_id), &[table_all()]);
+    let in_last_byte = (0..24).map(|seed| with_common_prefix(LOCAL, BITS - 8 + seed % 8, seed as u64));
+    let nearest_buckets_are_merged = filled_table(2, in_last_byte, &[table_all()]);
+
+    property.cases(96).forall(scripts, buckets_are_filled).and_then(|| {
+        property.every(
+            shrink::if_short([capacity_is_limited, nearest_buckets_are_merged]),
+            buckets_are_filled,
+        )
+    })
 }
 
+/// Checks each listing of the table against the added contacts.
 fn buckets_are_filled(case: &Case<'_, Script>) -> Result<(), Violation> {
-    let (mut local, mut k, mut added) = (Id([0; 32]), 20, BTreeSet::new());
-    for (at, step, seen) in case.steps() {
-        match (step, seen) {
-            (Step::table { local: id, k: size }, _) => (local, k, added) = (*id, usize::from(*size), BTreeSet::new()),
-            (Step::table_add { id, .. }, _) if *id != local => {
-                added.insert(*id);
-            }
-            (_, Response::table_all(nodes)) => {
-                let held: BTreeSet<Id> = nodes.iter().map(|(id, _)| *id).collect();
-                if held.len() < nodes.len() || !held.is_subset(&added) {
-                    return Err(Violation::new(
-                        at,
-                        "only added contacts, each once",
-                        format!("{nodes:?}"),
-                    ));
-                }
-                for bits in BTreeSet::from_iter(added.iter().map(|id| prefix(&local, id))) {
-                    let of = |ids: &BTreeSet<Id>| ids.iter().filter(|id| prefix(&local, id) == bits).count();
-                    let expected = of(&added).min(k);
-                    if of(&held) != expected {
-                        return Err(Violation::new(
-                            at,
-                            format!("{expected} contacts with a common prefix of {bits} bits"),
-                            of(&held),
-                        ));
-                    }
-                }
-            }
-            _ => {}
+    let mut table = Table::initial();
+    for (at, step, response) in case.steps() {
+        table.apply(step);
+        if let Response::table_all(listed) = response {
+            check_bucket_sizes(at, &table, listed)?;
         }
+    }
+    Ok(())
+}
+
+/// Checks that `listed` has only added contacts, each once, and as many of each bucket as fit.
+fn check_bucket_sizes(at: usize, table: &Table, listed: &[Contact]) -> Result<(), Violation> {
+    let listed_ids: BTreeSet<Id> = listed.iter().map(|contact| contact.id).collect();
+    ensure!(
+        listed_ids.len() == listed.len() && listed_ids.is_subset(&table.added),
+        Violation::new(at, "only added contacts, each once", format!("{listed:?}"))
+    );
+
+    let used_buckets: BTreeSet<usize> = table.added.iter().map(|id| table.bucket_of(id)).collect();
+    for bucket in used_buckets {
+        let expected = table.count_in_bucket(&table.added, bucket).min(table.capacity);
+        let actual = table.count_in_bucket(&listed_ids, bucket);
+        ensure!(
+            actual == expected,
+            Violation::new(
+                at,
+                format!("{expected} contacts with a common prefix of {bucket} bits"),
+                actual
+            )
+        );
     }
     Ok(())
 }
 
 /// R3, R4: adding a contact again replaces its addresses.
 pub fn routing_table_updates_a_known_contact(property: &mut PropertyRunner<Script>) -> Verdict {
-    let adding = vec(((0..4_usize, 0..3_u64), 0..9_u8), 1..20);
-    let script = adding.prop_map(|adding| {
-        let adding = adding.into_iter();
-        let adding = adding.map(|((bits, seed), version)| table_add(branching(LOCAL, bits, seed), version));
-        [table(LOCAL, 20)]
-            .into_iter()
-            .chain(adding)
-            .chain([table_all()])
-            .collect::<Vec<Step>>()
-    });
-    let examples = [filled_table(
-        2,
-        [SIMILAR, SIMILAR + 1].map(node_id),
-        &[
-            table_add(node_id(SIMILAR), 255),
-            table_all(),
-            table_add(node_id(SIMILAR + 1), 2),
-            table_all(),
-        ],
-    )];
-    property
-        .cases(96)
-        .forall(script, matches_reference)
-        .and_then(|| property.every(shrink::if_short(examples), matches_reference))
-}
+    let addition = (far_contact(0..3), 0..9_u8).prop_map(|(id, address_set)| table_add(id, address_set));
+    let scripts =
+        vec(addition, 1..20).prop_map(|additions| [vec![table(LOCAL, USUAL_K)], additions, vec![table_all()]].concat());
 
-/// Returns a script that fills a new table and then runs `queries`.
-pub fn filled_table(k: u16, contacts: impl IntoIterator<Item = Id>, queries: &[Step]) -> Vec<Step> {
-    let adds = contacts.into_iter().map(|id| table_add(id, 1));
-    [table(LOCAL, k)]
-        .into_iter()
-        .chain(adds)
-        .chain(queries.to_vec())
-        .collect()
+    let first = node_id(FIRST_SIMILAR);
+    let second = node_id(FIRST_SIMILAR + 1);
+    let updates = [
+        table_add(first, MANY_ADDRESSES),
+        table_all(),
+        table_add(second, 2),
+        table_all(),
+    ];
+    let full_bucket_ignores_known_contacts = filled_table(2, [first, second], &updates);
+
+    property.cases(96).forall(scripts, matches_reference).and_then(|| {
+        property.every(
+            shrink::if_short([full_bucket_ignores_known_contacts]),
+            matches_reference,
+        )
+    })
 }

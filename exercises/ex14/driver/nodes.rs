@@ -1,0 +1,221 @@
+//! Steps on the nodes of the simulated network.
+
+use super::Driver;
+use super::conversions::{error_kind, ids, label, member, numbered_key};
+use super::transport::{Requests, TestTransport, finish_requests, lock, no_answer};
+use ex14::{KademliaMessage, KademliaNode, Key, NodeAddr, NodeId};
+use ex14_protocol::{ErrorKind, Found, Id, K, node_id};
+use runner::trace;
+use std::sync::Arc;
+
+/// Lets a single node be checked in a submission that has only the course text's constructor.
+/// An inherent `KademliaNode::with_transport` takes precedence over this one.
+#[allow(dead_code, reason = "the reference has the inherent function")]
+trait WithoutTransport {
+    fn with_transport(local: NodeAddr, transport: Arc<TestTransport>) -> KademliaNode {
+        lock(&transport.network).lacks_transport = true;
+        KademliaNode::new(local.id)
+    }
+}
+
+impl WithoutTransport for KademliaNode {}
+
+/// Ends the check as not compiled if an existing node has no transport.
+fn require_transport(driver: &Driver) {
+    if lock(&driver.network).lacks_transport {
+        runner::unavailable("a network of several nodes needs `KademliaNode::with_transport`");
+    }
+}
+
+/// Adds the node with this number to the network, unless it exists.
+fn create(driver: &Driver, number: u16) {
+    // Report a missing `DhtError::Network` here; a submission's task could swallow the panic.
+    let _ = no_answer();
+
+    let id = node_id(number);
+    if lock(&driver.network).nodes.contains_key(&id) {
+        return;
+    }
+    require_transport(driver);
+
+    let transport = Arc::new(TestTransport {
+        network: Arc::clone(&driver.network),
+    });
+    let node = KademliaNode::with_transport(member(number), transport);
+    lock(&driver.network).nodes.insert(id, node);
+}
+
+/// Takes a node out of the network for a call, and starts to record its requests. Creates the node
+/// on first use.
+fn take(driver: &Driver, number: u16) -> KademliaNode {
+    create(driver, number);
+
+    let id = node_id(number);
+    let mut network = lock(&driver.network);
+    network.caller = Some(id);
+    network.requests = Requests::default();
+    network.nodes.remove(&id).expect("the node was just created")
+}
+
+/// Puts a node back into the network after a call.
+fn give_back(driver: &Driver, number: u16, node: KademliaNode) {
+    lock(&driver.network).nodes.insert(node_id(number), node);
+}
+
+/// Creates `size` nodes, and fills their buckets by pings.
+pub(super) fn build_network(driver: &Driver, size: u16) {
+    for number in 0..size {
+        create(driver, number);
+    }
+
+    let members: Vec<NodeAddr> = (0..size).map(member).collect();
+    driver.runtime.block_on(async {
+        let mut network = lock(&driver.network);
+        for number in 0..size {
+            let node = network
+                .nodes
+                .get_mut(&node_id(number))
+                .expect("the node was just created");
+            fill_buckets(node, number.into(), &members);
+        }
+    });
+}
+
+/// Pings `node`, which has this `number`, from up to [`K`] of the `members` in each of its buckets.
+///
+/// An ID starts with the reversed bits of its node's number. Two IDs therefore share exactly
+/// `prefix_length` bits if their numbers differ by an odd multiple of `2^prefix_length`.
+fn fill_buckets(node: &mut KademliaNode, number: usize, members: &[NodeAddr]) {
+    for prefix_length in 0..u8::BITS {
+        let difference = 1 << prefix_length;
+        let stride = 2 * difference;
+        let first_sender = (number + difference) % stride;
+
+        for sender in members.iter().skip(first_sender).step_by(stride).take(K) {
+            node.handle_message(sender.clone(), KademliaMessage::Ping);
+        }
+    }
+}
+
+/// Bootstraps a node through the node with the number `through`.
+pub(super) fn join(driver: &Driver, number: u16, through: u16) -> Result<(), ErrorKind> {
+    create(driver, through);
+    let mut node = take(driver, number);
+    require_transport(driver);
+
+    trace::local(format_args!("n{number}"), "bootstrap");
+    let result = driver.runtime.block_on(node.bootstrap(member(through)));
+    give_back(driver, number, node);
+    result.map_err(error_kind)
+}
+
+/// Calls `handle_message` inside the runtime, because the method may spawn a task.
+pub(super) fn receive(
+    driver: &Driver,
+    number: u16,
+    from: NodeAddr,
+    message: KademliaMessage,
+) -> Option<KademliaMessage> {
+    let mut node = take(driver, number);
+    let sender = Id(from.id.0);
+    trace::message(format_args!("{sender:?}"), format_args!("n{number}"), label(&message));
+
+    let response = driver.runtime.block_on(async { node.handle_message(from, message) });
+    give_back(driver, number, node);
+    response
+}
+
+/// Sends a node a `Store` for each of `key_count` keys. Returns the number of these keys for which
+/// `FindValue` then finds no value.
+pub(super) fn count_lost_values(driver: &Driver, number: u16, key_count: u32) -> usize {
+    let sender = member(1);
+    let mut node = take(driver, number);
+
+    let mut lost = 0;
+    driver.runtime.block_on(async {
+        for key in (0..key_count).map(numbered_key) {
+            node.handle_message(sender.clone(), KademliaMessage::Store { key, value: vec![1] });
+        }
+
+        for key in (0..key_count).map(numbered_key) {
+            let response = node.handle_message(sender.clone(), KademliaMessage::FindValue { key });
+            if !matches!(response, Some(KademliaMessage::ValueFound { .. })) {
+                lost += 1;
+            }
+        }
+    });
+
+    give_back(driver, number, node);
+    lost
+}
+
+/// Calls `put` for each of `key_count` keys. Returns the number of acknowledged keys for which
+/// `get` then finds no value.
+pub(super) fn count_lost_puts(driver: &Driver, number: u16, key_count: u32) -> usize {
+    let mut node = take(driver, number);
+
+    let mut lost = 0;
+    driver.runtime.block_on(async {
+        let mut acknowledged = Vec::new();
+        for key_number in 0..key_count {
+            if node.put(numbered_key(key_number), vec![1]).await.is_ok() {
+                acknowledged.push(key_number);
+            }
+        }
+
+        for key_number in acknowledged {
+            let result = node.get(&numbered_key(key_number)).await;
+            if !matches!(result, Ok(Some(_))) {
+                lost += 1;
+            }
+        }
+    });
+
+    give_back(driver, number, node);
+    lost
+}
+
+/// Calls `find_node`, and returns its result with the requests that it made.
+pub(super) fn find(driver: &Driver, number: u16, target: Id) -> Found {
+    let node = take(driver, number);
+    trace::local(format_args!("n{number}"), "find_node");
+
+    let found = driver.runtime.block_on(node.find_node(NodeId(target.0)));
+    // Otherwise the next lookup would count abandoned requests as in flight.
+    driver.runtime.block_on(finish_requests());
+    give_back(driver, number, node);
+
+    let network = lock(&driver.network);
+    Found {
+        nodes: ids(&found),
+        asked: network.requests.recipients.clone(),
+        max_in_flight: network.requests.max_in_flight,
+    }
+}
+
+/// Calls `put`, and returns the recipients of `Store`, sorted. A `Store` counts if it started
+/// before `put` returned, and was not dropped before it arrived.
+pub(super) fn put(driver: &Driver, number: u16, key: Id, value: Vec<u8>) -> Result<Vec<Id>, ErrorKind> {
+    let mut node = take(driver, number);
+    trace::local(format_args!("n{number}"), "put");
+
+    let result = driver.runtime.block_on(node.put(Key(key.0), value));
+    let mut recipients: Vec<Id> = lock(&driver.network).requests.stores_started.iter().copied().collect();
+
+    driver.runtime.block_on(finish_requests());
+    give_back(driver, number, node);
+    result.map_err(error_kind)?;
+
+    let network = lock(&driver.network);
+    recipients.retain(|recipient| network.requests.stores_arrived.contains(recipient));
+    Ok(recipients)
+}
+
+pub(super) fn get(driver: &Driver, number: u16, key: Id) -> Result<Option<Vec<u8>>, ErrorKind> {
+    let node = take(driver, number);
+    trace::local(format_args!("n{number}"), "get");
+
+    let result = driver.runtime.block_on(node.get(&Key(key.0)));
+    give_back(driver, number, node);
+    result.map_err(error_kind)
+}

@@ -1,0 +1,179 @@
+//! Networks that `bootstrap` builds (R10).
+
+use ex14_protocol::{ErrorKind, Id, K, Message, REQUESTER, Response, Script, Step, node_id, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
+use proptest::{collection::vec, prelude::*, sample::Index};
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::RangeInclusive;
+
+use crate::judge::metric::any_id;
+use crate::judge::network::{Read, introduce, ranked, require_ids};
+
+/// Generates the steps in which n1, n2 and so on each bootstrap through a random earlier node.
+/// `counts` limits the number of steps.
+fn joins(counts: RangeInclusive<usize>) -> impl Strategy<Value = Vec<Step>> {
+    vec(any::<Index>(), counts).prop_map(|choices| {
+        let mut steps = Vec::new();
+        for (newcomer, choice) in (1..).zip(choices) {
+            let earlier_node = choice.index(usize::from(newcomer)) as u16;
+            steps.push(join(newcomer, earlier_node));
+        }
+        steps
+    })
+}
+
+/// Adds `newcomer` to `members`. Returns whether it is new and has joined `through` a member, as in
+/// the steps of [`joins`]. Shrinking can break that.
+fn add_member(members: &mut BTreeSet<u16>, newcomer: u16, through: u16) -> bool {
+    members.contains(&through) && members.insert(newcomer)
+}
+
+/// R10: after `bootstrap`, a node knows its neighbours and they know it.
+pub fn bootstrap_makes_neighbours_mutual_contacts(property: &mut PropertyRunner<Script>) -> Verdict {
+    let scripts = (joins(2..=15), any_id()).prop_map(|(joins, target)| {
+        let members = 0..=joins.len() as u16;
+
+        let mut script = joins;
+        for member in members.clone() {
+            script.push(handle(member, node_id(REQUESTER), Message::FindNode(target)));
+        }
+        for member in members {
+            script.push(find(member, target));
+        }
+        script
+    });
+
+    let known_bootstrap_node_is_skipped =
+        [vec![introduce(1, 2), join(3, 2), join(1, 2)], mutual_addresses(1, &[3])].concat();
+    let dead_neighbour_ends_the_exploration =
+        [vec![network(8), kill(0), join(8, 1)], mutual_addresses(8, &[4, 2])].concat();
+    let second_bootstrap_is_special = [vec![join(1, 0), join(3, 2), join(1, 2)], mutual_addresses(1, &[3, 0])].concat();
+    let fixed = [
+        own_id_is_not_looked_up(),
+        known_bootstrap_node_is_skipped,
+        dead_neighbour_ends_the_exploration,
+        second_bootstrap_is_special,
+    ];
+
+    property
+        .cases(8)
+        .forall(scripts, members_know_each_other)
+        .and_then(|| property.every(shrink::if_short(fixed), matches_reference))
+}
+
+/// Returns the steps that ask `node` for the addresses of each of `others`, and the reverse.
+fn mutual_addresses(node: u16, others: &[u16]) -> Vec<Step> {
+    let mut steps = Vec::new();
+    for &other in others {
+        steps.extend([addresses_of(node, node_id(other)), addresses_of(other, node_id(node))]);
+    }
+    steps
+}
+
+/// Returns a script in which a node joins a large network, and must meet its nearest neighbours.
+fn own_id_is_not_looked_up() -> Vec<Step> {
+    const LARGE_SIZE: u16 = 128;
+    const NEWCOMER: u16 = 254;
+    const NEIGHBOURS: usize = 16;
+
+    let nodes = ranked(0..LARGE_SIZE, &node_id(NEWCOMER));
+    let mut script = vec![network(LARGE_SIZE), join(NEWCOMER, 1)];
+    script.extend(mutual_addresses(NEWCOMER, &nodes[..NEIGHBOURS]));
+    script
+}
+
+/// Checks that each join succeeds, and that each member then lists and finds all other members.
+/// This holds only for fewer than [`K`] members, which overflow no bucket.
+fn members_know_each_other(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let mut members = BTreeSet::from([0]);
+    for (at, step, response) in case.steps() {
+        match (step, response) {
+            (Step::join { node, through }, Response::join(result)) => {
+                let is_regular_join = add_member(&mut members, *node, *through);
+                if !is_regular_join || members.len() >= K {
+                    return Ok(());
+                }
+                ensure!(
+                    result.is_ok(),
+                    Violation::wrong_value(at, Ok::<(), ErrorKind>(()), result)
+                );
+            }
+            (Step::handle { node, .. }, Response::handle(Some(Message::NodesFound(listed))))
+                if members.contains(node) =>
+            {
+                require_ids(at, &ids_of_others(&members, *node), listed)?;
+            }
+            (Step::find { node, .. }, Response::find(found)) if members.contains(node) => {
+                require_ids(at, &ids_of_others(&members, *node), &found.nodes)?;
+            }
+            _ => {}
+        }
+    }
+    Ok(())
+}
+
+fn ids_of_others(members: &BTreeSet<u16>, node: u16) -> Vec<Id> {
+    let others = members.iter().copied().filter(|&member| member != node);
+    others.map(node_id).collect()
+}
+
+/// R10: `bootstrap` through a node that does not answer is `BootstrapFailed`.
+pub fn bootstrap_through_an_unresponsive_node_fails(property: &mut PropertyRunner<Script>) -> Verdict {
+    let failed_attempt_changes_the_next = vec![
+        kill(0),
+        join(1, 0),
+        join(1, 0),
+        revive(0),
+        join(1, 0),
+        addresses_of(0, node_id(1)),
+    ];
+    let other_contacts_hide_the_failure = vec![network(3), kill(0), join(1, 0), kill(5), join(1, 5), join(1, 2)];
+
+    let scripts = [failed_attempt_changes_the_next, other_contacts_hide_the_failure];
+    property.every(shrink::if_short(scripts), matches_reference)
+}
+
+/// R10, R11: in a network built by `bootstrap`, every node finds a value that was put.
+pub fn get_finds_values_in_a_bootstrapped_network(property: &mut PropertyRunner<Script>) -> Verdict {
+    /// More nodes than store a value.
+    const MEMBERS: u16 = 25;
+    const JOINS: usize = MEMBERS as usize - 1;
+
+    let choices = (joins(JOINS..=JOINS), any_id(), 0..MEMBERS, vec(0..MEMBERS, 6));
+    let scripts = choices.prop_map(|(joins, key, writer, readers)| {
+        let mut script = joins;
+        script.push(put(writer, key, vec![4, 2]));
+        for reader in readers {
+            script.push(get(reader, key));
+        }
+        script
+    });
+    property.cases(3).forall(scripts, members_find_all_values)
+}
+
+/// Checks that `get` on a member returns the last value that a member has put under the key. Each
+/// node that has called `bootstrap` counts as a member, whatever the result.
+fn members_find_all_values(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let mut members = BTreeSet::from([0]);
+    let mut values = BTreeMap::new();
+    for (at, step, response) in case.steps() {
+        match (step, response) {
+            (Step::join { node, through }, _) => {
+                let is_regular_join = add_member(&mut members, *node, *through);
+                if !is_regular_join {
+                    return Ok(());
+                }
+            }
+            (Step::put { node, key, value }, _) if members.contains(node) => {
+                values.insert(key, value);
+            }
+            (Step::get { node, key }, Response::get(actual)) if members.contains(node) => {
+                let Some(&value) = values.get(key) else { continue };
+                let expected: Read = Ok(Some(value.clone()));
+                ensure!(*actual == expected, Violation::wrong_value(at, expected, actual));
+            }
+            _ => {}
+        }
+    }
+    Ok(())
+}

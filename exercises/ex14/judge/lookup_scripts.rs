@@ -1,0 +1,103 @@
+//! The scripts of the checks of `find_node`.
+
+use ex14_protocol::{FIRST_SIMILAR, Id, K, Step, node_id, steps::*};
+use proptest::{collection::vec, prelude::*};
+
+use crate::judge::metric::fixed_key;
+use crate::judge::network::{FARTHEST, SIZE, any_key, introduce, introduce_mutually, ranked};
+
+/// The number of nodes that rings are made of. Their IDs differ only in the last byte.
+pub const RING_NODES: u16 = 40;
+
+/// Generates a network of `size` nodes and a few lookups in it.
+pub fn random_lookups(size: u16) -> impl Strategy<Value = Vec<Step>> {
+    let lookup = (0..size, any_key(size)).prop_map(|(caller, target)| find(caller, target));
+    vec(lookup, 2..6).prop_map(move |lookups| [vec![network(size)], lookups].concat())
+}
+
+/// Returns lookups of the caller's own ID and of other nodes' IDs, one of them repeated.
+pub fn lookup_stops_at_the_target(size: u16) -> Vec<Step> {
+    let mut script = vec![network(size)];
+    script.extend([0, 1, 1, size - 1].map(|target| find(0, node_id(target))));
+    script
+}
+
+/// Returns the same lookup before, during and after the failure of some close nodes.
+pub fn failure_is_remembered() -> Vec<Step> {
+    let nodes = ranked(0..SIZE, &fixed_key());
+    let lookup = find(nodes[FARTHEST], fixed_key());
+    let failing = [0, 1, 2, K / 2, K - 1].map(|rank| nodes[rank]);
+
+    let mut script = vec![network(SIZE), lookup.clone()];
+    script.extend(failing.map(kill));
+    script.push(lookup.clone());
+    script.extend(failing.map(revive));
+    script.push(lookup);
+    script
+}
+
+/// Returns lookups in which some of the closest nodes are dead.
+pub fn lookups_among_the_dead() -> [Vec<Step>; 5] {
+    /// The number of dead nodes, which is that of the first requests.
+    const ALPHA: usize = 3;
+
+    let nodes = ranked(0..SIZE, &fixed_key());
+    let caller = nodes[FARTHEST];
+    let (dead, live) = nodes.split_at(ALPHA);
+    let kill_and_find = |mut script: Vec<Step>| {
+        script.extend(dead.iter().copied().map(kill));
+        script.push(find(caller, fixed_key()));
+        script
+    };
+
+    let only_dead_contacts_are_special = introduce_mutually(caller, dead);
+    let failed_first_round_ends_the_lookup = introduce_mutually(caller, &nodes[..2 * ALPHA]);
+    let short_result_is_special = introduce_mutually(caller, &nodes[..K]);
+    // A response names the dead nodes, which push live ones out of the 20 closest.
+    let displaced_candidates_are_forgotten = [
+        introduce_mutually(caller, &live[..K]),
+        introduce_mutually(live[0], dead),
+    ]
+    .concat();
+
+    [
+        kill_and_find(only_dead_contacts_are_special),
+        kill_and_find(failed_first_round_ends_the_lookup),
+        kill_and_find(short_result_is_special),
+        kill_and_find(displaced_candidates_are_forgotten),
+        failure_is_remembered(),
+    ]
+}
+
+/// Returns a lookup by the first of `nodes`, in a ring where each node knows only the next.
+pub fn ring(nodes: &[u16], target: Id) -> Vec<Step> {
+    let mut script = Vec::new();
+    for (index, &node) in nodes.iter().enumerate() {
+        let next = nodes[(index + 1) % nodes.len()];
+        script.push(introduce(node, next));
+    }
+    script.push(find(nodes[0], target));
+    script
+}
+
+/// Returns a target whose ID resembles the IDs of the ring nodes, and the `count` ring nodes that
+/// are closest to the target, closest first.
+fn target_and_ring_nodes(count: u16) -> (Id, Vec<u16>) {
+    let target = node_id(FIRST_SIMILAR + RING_NODES + 4);
+    let mut nodes = ranked(FIRST_SIMILAR..FIRST_SIMILAR + RING_NODES, &target);
+    nodes.truncate(count.into());
+    (target, nodes)
+}
+
+/// Returns a lookup in a ring of `length` nodes, in which no response gets closer to the target.
+pub fn receding_ring(length: u16) -> Vec<Step> {
+    let (target, nodes) = target_and_ring_nodes(length);
+    ring(&nodes, target)
+}
+
+/// Returns a lookup in a ring of `length` nodes, in which each response gets one node closer.
+pub fn approaching_ring(length: u16) -> Vec<Step> {
+    let (target, mut nodes) = target_and_ring_nodes(length);
+    nodes.reverse();
+    ring(&nodes, target)
+}

@@ -1,0 +1,147 @@
+//! The nodes on which `put` stores a value (R11).
+
+use ex14_protocol::{Id, K, Response, Script, Step, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure, shrink};
+use proptest::{collection::vec, option, prelude::*, sample::select};
+use std::collections::BTreeMap;
+
+use crate::judge::metric::fixed_key;
+use crate::judge::network::{FARTHEST, Model, SIZE, any_key, ranked};
+use crate::judge::reads::{MARKED_VALUE, finds_the_marked_value};
+
+/// R11, R14: `put` stores the value on the 20 nodes closest to the key.
+pub fn put_stores_the_value_on_the_closest_nodes(property: &mut PropertyRunner<Script>) -> Verdict {
+    let key = fixed_key();
+    let nodes = ranked(0..SIZE, &key);
+    let far_put = put(nodes[FARTHEST], key, vec![1]);
+
+    let small_network_is_special = vec![network(2), put(0, key, vec![1])];
+    let repeated_put_skips_a_revived_node = vec![
+        network(SIZE),
+        kill(nodes[1]),
+        far_put.clone(),
+        revive(nodes[1]),
+        far_put,
+    ];
+    let mut writer_is_counted_wrongly = vec![network(SIZE)];
+    for rank in [0, K - 1, K] {
+        writer_is_counted_wrongly.push(put(nodes[rank], key, vec![rank as u8]));
+    }
+    let fixed = [
+        small_network_is_special,
+        repeated_put_skips_a_revived_node,
+        writer_is_counted_wrongly,
+    ];
+
+    property
+        .cases(8)
+        .forall(puts_with_failures(), stores_on_the_closest)
+        .and_then(|| property.every(shrink::if_short(fixed), stores_on_the_closest))
+}
+
+/// Generates a network and three calls of `put` with one key, by near or far writers. Before the
+/// later calls, a node near the key may die, or be set to die between the lookup and its `Store`.
+fn puts_with_failures() -> impl Strategy<Value = Vec<Step>> {
+    let writer_rank = || prop_oneof![0..=K, 0..=FARTHEST];
+    let failure_steps: Vec<fn(u16) -> Step> = vec![kill, kill_at_store, kill_at_store];
+    let failure = option::weighted(0.8, (select(failure_steps), 0..K));
+    let later_puts = vec((failure, writer_rank()), 2);
+
+    (any_key(SIZE), writer_rank(), later_puts).prop_map(|(key, first_writer_rank, later_puts)| {
+        let nodes = ranked(0..SIZE, &key);
+
+        let mut script = vec![network(SIZE), put(nodes[first_writer_rank], key, vec![0])];
+        for (value, (failure, writer_rank)) in (1..).zip(later_puts) {
+            if let Some((fail, victim_rank)) = failure {
+                script.push(fail(nodes[victim_rank]));
+            }
+            script.push(put(nodes[writer_rank], key, vec![value]));
+        }
+        script
+    })
+}
+
+/// Checks that `put` succeeds before any failure, and that after a success each of the closest live
+/// nodes has been sent the value, by this call or an earlier call.
+fn stores_on_the_closest(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let mut network = Model::default();
+    let mut holders_of_entry = BTreeMap::new();
+    for (at, step, response) in case.steps() {
+        network.apply(step, response);
+        let (
+            Step::put {
+                node: writer,
+                key,
+                value,
+            },
+            Response::put(result),
+        ) = (step, response)
+        else {
+            continue;
+        };
+        if !network.is_live(*writer) {
+            continue;
+        }
+
+        let Ok(recipients) = result else {
+            ensure!(
+                network.has_failures,
+                Violation::new(at, "Ok(())", format!("{result:?}"))
+            );
+            continue;
+        };
+
+        let holders: &mut Vec<Id> = holders_of_entry.entry((key, value)).or_default();
+        holders.extend(recipients);
+        for close_node in network.must_find(*writer, key) {
+            let expected = format!("a Store to {close_node:?}, one of the 20 closest nodes");
+            ensure!(
+                holders.contains(&close_node),
+                Violation::new(at, expected, format!("Stores to {recipients:?}"))
+            );
+        }
+    }
+    Ok(())
+}
+
+/// R11, R14: `put` keeps the value locally if the node is among the 20 closest, and sends at most
+/// 20 copies.
+pub fn put_stores_locally_if_the_node_is_among_the_closest(property: &mut PropertyRunner<Script>) -> Verdict {
+    let scripts = [0, 1, K / 2, K - 1].map(writer_keeps_no_copy);
+    property.every(shrink::never(scripts), |case| {
+        sends_at_most_k_copies(case)?;
+        finds_the_marked_value(case)
+    })
+}
+
+/// Returns a script in which the node at `writer_rank` overwrites a value, and reads the value
+/// after all other nodes have died.
+fn writer_keeps_no_copy(writer_rank: usize) -> Vec<Step> {
+    const SMALL_SIZE: u16 = 32;
+
+    let key = fixed_key();
+    let mut others = ranked(0..SMALL_SIZE, &key);
+    let writer = others.remove(writer_rank);
+    let farthest = others[others.len() - 1];
+
+    let mut script = vec![
+        network(SMALL_SIZE),
+        put(farthest, key, vec![6]),
+        put(writer, key, MARKED_VALUE.to_vec()),
+    ];
+    script.extend(others.into_iter().map(kill));
+    script.push(get(writer, key));
+    script
+}
+
+fn sends_at_most_k_copies(case: &Case<'_, Script>) -> Result<(), Violation> {
+    for (at, _, response) in case.steps() {
+        if let Response::put(Ok(recipients)) = response {
+            ensure!(
+                recipients.len() <= K,
+                Violation::new(at, "Stores to at most 20 nodes", recipients.len())
+            );
+        }
+    }
+    Ok(())
+}

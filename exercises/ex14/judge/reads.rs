@@ -1,0 +1,237 @@
+//! The results of `get` in a network (R11).
+
+use ex14_protocol::{FIRST_SIMILAR, Id, K, Message, Response, Script, Step, node_id, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure, shrink};
+use proptest::{collection::vec, prelude::*};
+
+use crate::judge::metric::{any_id, fixed_key};
+use crate::judge::network::{FARTHEST, Model, Read, SIZE, any_key, introduce, ranked};
+use crate::judge::{LONG_VALUE, VALUE_RULE};
+
+/// The value that each `get` must return in the scripts that [`finds_the_marked_value`] checks.
+pub const MARKED_VALUE: [u8; 1] = [7];
+
+/// Checks that each `get` returns [`MARKED_VALUE`]. The script must not be shrunk.
+pub fn finds_the_marked_value(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let expected: Read = Ok(Some(MARKED_VALUE.to_vec()));
+    for (at, _, response) in case.steps() {
+        if let Response::get(actual) = response {
+            ensure!(*actual == expected, Violation::wrong_value(at, expected, actual));
+        }
+    }
+    Ok(())
+}
+
+/// The results that `get` may give for a key that was never put.
+#[derive(Clone, Copy, PartialEq)]
+enum IfMissing {
+    OnlyNone,
+    NoneOrError,
+}
+
+/// Checks that `put` on a live node succeeds, and that `get` on a live node returns the last value
+/// put while fewer than 20 nodes are dead.
+fn check_reads(case: &Case<'_, Script>, if_missing: IfMissing) -> Result<(), Violation> {
+    let mut network = Model::default();
+    for (at, step, response) in case.steps() {
+        network.apply(step, response);
+
+        match (step, response) {
+            // Shrinking has left the writer outside the network, so the value may be anywhere.
+            (Step::put { node, .. }, _) if !network.is_live(*node) => return Ok(()),
+            (_, Response::put(result)) => {
+                ensure!(result.is_ok(), Violation::new(at, "Ok(())", format!("{result:?}")));
+            }
+            (Step::get { node, key }, Response::get(actual)) if network.is_live(*node) && network.dead.len() < K => {
+                let last_value = network.values(key).last();
+                let is_allowed_error = actual.is_err() && last_value.is_none() && if_missing == IfMissing::NoneOrError;
+
+                let expected: Read = Ok(last_value.cloned());
+                ensure!(
+                    *actual == expected || is_allowed_error,
+                    Violation::wrong_value(at, expected, actual).rule(VALUE_RULE)
+                );
+            }
+            _ => {}
+        }
+    }
+    Ok(())
+}
+
+fn gets_the_last_value(case: &Case<'_, Script>) -> Result<(), Violation> {
+    check_reads(case, IfMissing::NoneOrError)
+}
+
+fn gets_the_last_value_or_none(case: &Case<'_, Script>) -> Result<(), Violation> {
+    check_reads(case, IfMissing::OnlyNone)
+}
+
+/// R11, R14: a value is found from any node of the network, not only from those that keep it.
+pub fn a_value_is_found_from_any_node(property: &mut PropertyRunner<Script>) -> Verdict {
+    property
+        .cases(8)
+        .forall(writes_then_reads(), gets_the_last_value)
+        .and_then(|| property.every(shrink::if_short(mistakes_in_reads()), gets_the_last_value))
+        .and_then(|| property.every(shrink::never([closer_nodes_are_not_followed()]), finds_the_marked_value))
+}
+
+/// Generates a network in which one node writes a key once or twice. Then several nodes read the
+/// key, and one reads a similar key that nobody has written.
+///
+/// Values have no versions, so a second writer or an earlier read could leave valid stale copies.
+fn writes_then_reads() -> impl Strategy<Value = Vec<Step>> {
+    let values = vec(vec(any::<u8>(), 0..4), 1..=2);
+    let readers = vec(0..SIZE, 2..8);
+
+    (0..SIZE, any_key(SIZE), values, readers).prop_map(|(writer, key, values, readers)| {
+        let mut script = vec![network(SIZE)];
+        for value in values {
+            script.push(put(writer, key, value));
+        }
+        for &reader in &readers {
+            script.push(get(reader, key));
+        }
+
+        let Id(mut similar_key) = key;
+        similar_key[31] ^= 1;
+        script.push(get(readers[0], Id(similar_key)));
+        script
+    })
+}
+
+/// Returns the fixed scripts of reads in a network without failures.
+fn mistakes_in_reads() -> [Vec<Step>; 6] {
+    let key = fixed_key();
+    let nodes = ranked(0..SIZE, &key);
+    let near = nodes[0];
+    let writer = nodes[FARTHEST - 1];
+    let far = nodes[FARTHEST];
+
+    let miss_is_cached_or_empty_value_is_missing = vec![
+        network(SIZE),
+        get(far, key),
+        put(writer, key, Vec::new()),
+        get(far, key),
+        get(near, key),
+        get(writer, key),
+    ];
+    // No read comes between the writes, because a lookup may cache what it finds.
+    let earlier_value_survives = vec![
+        network(SIZE),
+        put(near, key, vec![1]),
+        put(writer, key, vec![2, 2]),
+        put(writer, key, vec![0]),
+        get(far, key),
+        get(near, key),
+        get(writer, key),
+    ];
+    let close_writer_keeps_its_old_copy = vec![
+        network(SIZE),
+        put(writer, key, vec![1]),
+        put(near, key, vec![2]),
+        get(near, key),
+        get(far, key),
+    ];
+    let long_value_is_truncated = vec![network(SIZE), put(writer, key, vec![7; LONG_VALUE]), get(far, key)];
+    let lone_node_loses_the_value = vec![network(1), put(0, key, vec![1]), get(0, key)];
+    let own_id_as_key_is_special = vec![network(4), put(0, node_id(0), vec![1]), get(1, node_id(0))];
+
+    [
+        miss_is_cached_or_empty_value_is_missing,
+        earlier_value_survives,
+        close_writer_keeps_its_old_copy,
+        long_value_is_truncated,
+        lone_node_loses_the_value,
+        own_id_as_key_is_special,
+    ]
+}
+
+/// Returns a script with a chain of nodes, each of which knows only the next closer node. Only the
+/// closest node has the value, and the farthest node reads it.
+fn closer_nodes_are_not_followed() -> Vec<Step> {
+    const LENGTH: usize = 6;
+
+    let key = fixed_key();
+    let chain = ranked(0..SIZE, &key);
+
+    let mut script = Vec::new();
+    for rank in 1..LENGTH {
+        script.push(introduce(chain[rank], chain[rank - 1]));
+    }
+    script.push(handle(
+        chain[0],
+        node_id(chain[1]),
+        Message::Store(key, MARKED_VALUE.to_vec()),
+    ));
+    script.push(get(chain[LENGTH - 1], key));
+    script
+}
+
+/// R11, R9: a value is still found when all but one of the 20 nodes that keep it are gone.
+pub fn get_finds_a_value_with_one_replica_left(property: &mut PropertyRunner<Script>) -> Verdict {
+    /// The rank of a reader that keeps no copy.
+    const READER_RANK: usize = 25;
+
+    let choices = (any_id(), 0..SIZE, 0..SIZE, 0..K);
+    let scripts =
+        choices.prop_map(|(key, writer, reader, spared_rank)| read_after_failures(key, writer, reader, spared_rank));
+
+    let key = fixed_key();
+    let nodes = ranked(0..SIZE, &key);
+    let first_or_last_replica_is_missed = [0, 1, K - 2, K - 1]
+        .map(|spared_rank| read_after_failures(key, nodes[FARTHEST], nodes[READER_RANK], spared_rank));
+
+    property
+        .cases(12)
+        .forall(scripts, gets_the_last_value)
+        .and_then(|| property.every(shrink::if_short(first_or_last_replica_is_missed), gets_the_last_value))
+}
+
+/// Returns a script in which `writer` puts a value, the 20 closest nodes die, and `reader` gets the
+/// value. The writer, the reader and the node at `spared_rank` do not die.
+fn read_after_failures(key: Id, writer: u16, reader: u16, spared_rank: usize) -> Vec<Step> {
+    let nodes = ranked(0..SIZE, &key);
+    let survivors = [writer, reader, nodes[spared_rank]];
+
+    let mut script = vec![network(SIZE), put(writer, key, vec![7])];
+    for &holder in &nodes[..K] {
+        if !survivors.contains(&holder) {
+            script.push(kill(holder));
+        }
+    }
+    script.push(get(reader, key));
+    script
+}
+
+/// R11, R14: `get` returns `None` for a key that was never put.
+pub fn get_returns_none_for_an_unknown_key(property: &mut PropertyRunner<Script>) -> Verdict {
+    let scripts = (0..SIZE, any_id(), any_id()).prop_map(|(writer, key, unknown_key)| {
+        let other_reader = SIZE - 1 - writer;
+        vec![
+            network(SIZE),
+            put(writer, key, vec![9]),
+            get(other_reader, unknown_key),
+            get(writer, unknown_key),
+        ]
+    });
+
+    let key = node_id(FIRST_SIMILAR);
+    let similar_key = node_id(FIRST_SIMILAR + 1);
+    let similar_key_or_dead_node_changes_the_result = vec![
+        network(8),
+        put(0, key, vec![1]),
+        get(1, similar_key),
+        kill(2),
+        get(1, similar_key),
+    ];
+
+    property
+        .cases(4)
+        .forall(scripts, gets_the_last_value_or_none)
+        .and_then(|| {
+            property.every(
+                shrink::if_short([similar_key_or_dead_node_changes_the_result]),
+                gets_the_last_value_or_none,
+            )
+        })
+}
