@@ -1,226 +1,291 @@
 //! Executes protocol steps on the API of the exercise.
-//!
-//! Steps that enter spans run on their own thread, so that a span that wrongly stays current cannot
-//! affect later scripts.
 
-mod exports;
+mod bursts;
+mod contents;
+mod exporters;
 mod headers;
 mod ids;
 mod layers;
+mod ledger;
 mod meters;
 mod no_imports;
-mod parents;
+mod providers;
+mod setup;
 mod spans;
+mod threads;
 
-use ex19::{Span, TracerProvider};
+use ex19::{Span, TraceId, info_span};
 use ex19_protocol::{
-    Context, ExportCall, Inherited, LayerCall, Lineage, Operation, Record, Slot, Status, Telemetry, Times, name,
+    Attributes, Contents, Context, ExportCall, Exported, ExportedCopy, Exporter, Headers, IdPair, Inherited, LayerCall,
+    Lineage, Origin, ServiceNames, Slot, Status, Telemetry, Thread, Times,
 };
-use runner::collections::VecMap;
+use ledger::{Ledger, Snapshot};
 use runner::schedule::{Raced, Schedule};
-use std::any::Any;
-use std::panic::resume_unwind;
+use spans::Spans;
 use std::sync::Arc;
-use std::thread::ScopedJoinHandle;
 
-/// The state of one script.
+/// The state of one script. The spans come first, so that they are dropped before the providers.
 #[derive(Default)]
 pub struct Driver {
-    spans: VecMap<Slot, Span>,
-    /// Replaced spans. They stay alive because dropping an unended span is unspecified.
-    kept: Vec<Span>,
-    provider: Option<TracerProvider>,
-    recorders: Vec<Arc<exports::Recorder>>,
-    logs: Vec<Arc<layers::Log>>,
-    old_logs: Vec<Arc<layers::Log>>,
+    threads: threads::Threads,
+    providers: providers::Providers,
+    ledger: Ledger,
+    logs: Vec<Arc<layers::Log<LayerCall>>>,
+    old_logs: Vec<Arc<layers::Log<LayerCall>>>,
     meters: meters::Meters,
 }
 
 impl Driver {
-    fn keep(&mut self, s: Slot, span: Span) {
-        self.kept.extend(self.spans.insert(s, span));
-    }
-}
+    /// Runs `create` on the thread of `slot`, and puts the returned span, if any, in the slot.
+    fn create(&mut self, slot: Slot, create: impl FnOnce(&Spans) -> Option<Span> + Send + 'static) {
+        let created = self.threads.run(slot.thread, move |spans| {
+            let span = create(spans)?;
+            let snapshot = Snapshot::of(&span);
+            spans.insert(slot, span);
+            Some(snapshot)
+        });
 
-/// Joins threads and propagates their panics.
-fn join_all(threads: Vec<ScopedJoinHandle<'_, ()>>) {
-    for thread in threads {
-        thread.join().unwrap_or_else(|panic| resume_unwind(panic));
+        if let Some(snapshot) = created {
+            self.ledger.record_creation(slot, snapshot);
+        }
     }
-}
 
-fn on_new_thread<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> T {
-    // Without their types, all callers share the code that starts a thread.
-    let work: Box<dyn FnOnce() -> Box<dyn Any + Send> + Send> = Box::new(|| Box::new(work()));
-    let output = std::thread::spawn(work)
-        .join()
-        .unwrap_or_else(|panic| resume_unwind(panic));
-    *output.downcast().expect("the thread has boxed a `T`")
+    /// Applies `change` to the span in `slot`, if there is such a span and it has not ended.
+    fn change(&mut self, slot: Slot, change: impl FnOnce(&mut Span) + Send + 'static) {
+        self.threads.run(slot.thread, move |spans| {
+            if let Some(span) = spans.unended(slot) {
+                change(span);
+            }
+        });
+    }
+
+    /// Applies `read` to the span in `slot`, if there is such a span.
+    fn read<T: Send + 'static>(&mut self, slot: Slot, read: fn(&Span) -> T) -> Option<T> {
+        self.threads.run(slot.thread, move |spans| spans.get(slot).map(read))
+    }
 }
 
 impl Telemetry for Driver {
     fn trace_ids(&mut self, threads: u8, count: u16) -> Vec<String> {
-        ids::traces(threads, count)
+        ids::trace_ids(threads, count)
     }
 
     fn span_ids(&mut self, threads: u8, count: u16) -> Vec<String> {
-        ids::spans(threads, count)
+        ids::span_ids(threads, count)
     }
 
-    fn make(&mut self, s: Slot) {
-        let span = spans::made(&name(s));
-        self.keep(s, span);
+    fn race_ids(&mut self, schedule: Schedule) -> Raced<IdPair> {
+        ids::race(schedule)
     }
 
-    fn open(&mut self, s: Slot) {
-        let span = parents::open(&name(s));
-        self.keep(s, span);
+    fn new_span(&mut self, slot: Slot) {
+        let name = slot.name_without_tracer();
+        self.create(slot, move |_| Some(Span::new(&name, TraceId::generate(), None)));
     }
 
-    fn given(&mut self, name: String, trace: String, parent: Option<String>) -> (String, String, Option<String>) {
-        spans::given(&name, trace, parent)
+    fn open(&mut self, slot: Slot) {
+        self.create(slot, move |_| Some(open_span(&slot.name_without_tracer())));
     }
 
-    fn set_attribute(&mut self, s: Slot, key: String, value: String) {
-        if let Some(span) = self.spans.get_mut(&s) {
+    fn open_under(&mut self, slot: Slot, parent: Slot) {
+        self.create(slot, move |spans| {
+            let parent = spans.get(parent)?;
+            Some(open_child(&slot.name_without_tracer(), parent))
+        });
+    }
+
+    fn start(&mut self, provider: u8, slot: Slot) {
+        let provider = self.providers.share(provider);
+        let name = slot.to_string();
+        self.create(slot, move |_| {
+            let tracer = provider.tracer(&name);
+            Some(tracer.start(&name))
+        });
+    }
+
+    fn receive(&mut self, provider: u8, slot: Slot, flags: u8) {
+        let provider = self.providers.share(provider);
+        let name = slot.to_string();
+        self.create(slot, move |_| {
+            let tracer = provider.tracer(&name);
+            Some(tracer.start_with_context(&name, &headers::caller(flags)))
+        });
+    }
+
+    fn enter(&mut self, slot: Slot) {
+        self.threads.run(slot.thread, move |spans| spans.enter(slot));
+    }
+
+    fn leave(&mut self, slot: Slot) {
+        self.threads.run(slot.thread, move |spans| spans.leave(slot));
+    }
+
+    fn unwind(&mut self, slot: Slot) {
+        self.threads.run(slot.thread, move |spans| spans.unwind(slot));
+    }
+
+    fn end(&mut self, slot: Slot) {
+        let ended = self.threads.run(slot.thread, move |spans| spans.end(slot));
+        if let Some(snapshot) = ended {
+            self.ledger.record_end(slot, snapshot);
+        }
+    }
+
+    fn set_attribute(&mut self, slot: Slot, key: String, value: String) {
+        self.change(slot, move |span| {
             span.set_attribute(&key, &value);
-        }
+        });
     }
 
-    fn add_event(&mut self, s: Slot, event: String) {
-        if let Some(span) = self.spans.get_mut(&s) {
+    fn add_event(&mut self, slot: Slot, event: String) {
+        self.change(slot, move |span| {
             span.add_event(&event);
-        }
+        });
     }
 
-    fn set_status(&mut self, s: Slot, to: Status) {
-        if let Some(span) = self.spans.get_mut(&s) {
-            span.set_status(spans::to_status(to));
-        }
+    fn set_status(&mut self, slot: Slot, status: Status) {
+        self.change(slot, move |span| {
+            span.set_status(contents::to_span_status(status));
+        });
     }
 
-    fn end(&mut self, s: Slot) {
-        if let Some(span) = self.spans.get_mut(&s) {
-            span.end();
-        }
+    fn attributes(&mut self, slot: Slot) -> Option<Attributes> {
+        self.read(slot, contents::attributes)
     }
 
-    fn attributes(&mut self, s: Slot) -> Vec<(String, String)> {
-        self.spans.get(&s).map(spans::attributes).unwrap_or_default()
+    fn events(&mut self, slot: Slot) -> Option<Vec<String>> {
+        self.read(slot, contents::events)
     }
 
-    fn events(&mut self, s: Slot) -> Vec<String> {
-        self.spans.get(&s).map(spans::events).unwrap_or_default()
+    fn status_of(&mut self, slot: Slot) -> Option<Status> {
+        self.read(slot, contents::status)
     }
 
-    fn status_of(&mut self, s: Slot) -> Option<Status> {
-        self.spans.get(&s).map(spans::status)
+    fn has_duration(&mut self, slot: Slot) -> Option<bool> {
+        self.read(slot, |span| span.duration().is_some())
     }
 
-    fn is_timed(&mut self, s: Slot) -> bool {
-        self.spans.get(&s).is_some_and(|span| span.duration().is_some())
+    fn lineage(&mut self, slot: Slot) -> Option<Lineage> {
+        self.ledger.lineage(slot)
+    }
+
+    fn inherited(&mut self, slot: Slot) -> Option<Inherited> {
+        self.read(slot, headers::inherited)
+    }
+
+    fn origin_of_new_span(&mut self, name: String, trace: String, parent: Option<String>) -> Origin {
+        contents::origin_of_new_span(&name, trace, parent)
     }
 
     fn times(&mut self) -> Times {
-        spans::times()
+        contents::times()
     }
 
-    fn lineages(&mut self, operations: Vec<Operation>) -> Vec<Lineage> {
-        parents::lineages(operations)
-    }
-
-    fn decisions(&mut self, operations: Vec<Operation>) -> Vec<Inherited> {
-        parents::decisions(operations)
-    }
-
-    fn unimported(&mut self) -> Vec<Lineage> {
-        parents::unimported()
-    }
-
-    fn elsewhere(&mut self) -> bool {
-        parents::elsewhere()
+    fn open_without_imports(&mut self) -> Vec<Lineage> {
+        let mut ledger = Ledger::default();
+        let mut lineages = Vec::new();
+        for (number, span) in (0..).zip(&no_imports::parent_and_child()) {
+            let thread = Thread::Main;
+            let slot = Slot { thread, number };
+            ledger.record_creation(slot, Snapshot::of(span));
+            lineages.extend(ledger.lineage(slot));
+        }
+        lineages
     }
 
     fn count_nested(&mut self, depth: u16) -> usize {
-        parents::count_nested(depth)
+        self.threads.run(Thread::First, move |_| bursts::count_nested(depth))
     }
 
     fn root(&mut self, spans: u8, orphan: Option<u8>) -> Option<u8> {
-        spans::root(spans, orphan)
+        contents::root(spans, orphan)
     }
 
-    fn watch(&mut self, layers: u8) {
+    fn install(&mut self, layers: u8) {
         let logs = layers::install(layers);
         self.old_logs = std::mem::replace(&mut self.logs, logs);
     }
 
-    fn layer_calls(&mut self, layer: Slot) -> Vec<LayerCall> {
-        self.logs
-            .get(usize::from(layer))
-            .map(|log| log.read())
-            .unwrap_or_default()
+    fn layer_calls(&mut self, layer: u8) -> Vec<LayerCall> {
+        let log = self.logs.get(usize::from(layer));
+        log.map(|log| log.read()).unwrap_or_default()
     }
 
     fn old_layer_calls(&mut self) -> Vec<LayerCall> {
         self.old_logs.first().map(|log| log.read()).unwrap_or_default()
     }
 
-    fn provide(&mut self, exporters: Vec<bool>) {
-        exports::provide(self, &exporters);
+    fn layer_sees_child(&mut self) -> bool {
+        layers::layer_sees_child()
     }
 
-    fn start(&mut self, s: Slot) {
-        let span = exports::provider(self).tracer("t").start(&name(s));
-        self.keep(s, span);
+    fn provide(&mut self, provider: u8, exporters: Vec<Exporter>) {
+        self.providers.provide(provider, &exporters);
     }
 
-    fn receive(&mut self, s: Slot, flags: u8) {
-        let caller = headers::caller(flags);
-        let span = exports::provider(self)
-            .tracer("t")
-            .start_with_context(&name(s), &caller);
-        self.keep(s, span);
+    fn repair(&mut self, provider: u8) {
+        self.providers.repair(provider, &self.ledger);
     }
 
-    fn exported(&mut self, exporter: Slot) -> Vec<String> {
-        exports::provider(self).force_flush();
-        let recorder = self.recorders.get(usize::from(exporter));
-        recorder.map(|recorder| recorder.names()).unwrap_or_default()
+    fn exported(&mut self, provider: u8) -> Vec<Vec<Exported>> {
+        self.providers.flush(provider, &self.ledger)
     }
 
-    fn exported_contents(&mut self, about: Record) -> Vec<(Record, bool)> {
-        exports::exported_contents(about)
+    fn exported_after_drop(&mut self, provider: u8) -> Vec<Vec<Exported>> {
+        self.threads.drop_spans();
+        self.ledger.record_drop_of_all_spans();
+        self.providers.shut_down(provider, &self.ledger)
     }
 
-    fn together(&mut self, threads: u8, spans: u8) -> Vec<String> {
-        exports::together(threads, spans)
+    fn race_exports(&mut self, first: ExportCall, second: ExportCall, schedule: Schedule) -> Raced<Vec<String>> {
+        self.providers.race(first, second, schedule)
     }
 
-    fn exported_on_drop(&mut self, spans: u16, flushed: u16) -> Vec<String> {
-        exports::exported_on_drop(spans, flushed)
+    fn exported_contents(&mut self, contents: Contents) -> Vec<ExportedCopy<Contents>> {
+        exporters::exported_contents(contents)
     }
 
-    fn flush_meanwhile(&mut self) -> bool {
-        exports::flush_meanwhile()
+    fn exported_attributes(&mut self, user: String, others: u16) -> Vec<ExportedCopy<Attributes>> {
+        exporters::exported_attributes(&user, others)
+    }
+
+    fn exported_burst(&mut self, spans: u32) -> usize {
+        bursts::exported_burst(spans)
+    }
+
+    fn exported_overlapping(&mut self, spans: u16, flags: u8) -> usize {
+        bursts::exported_overlapping(spans, flags)
+    }
+
+    fn exported_beside_failure(&mut self, spans: u16) -> [usize; 2] {
+        bursts::exported_beside_failure(spans)
+    }
+
+    fn exported_from_threads(&mut self, threads: u8, spans: u8) -> Vec<String> {
+        bursts::exported_from_threads(threads, spans)
+    }
+
+    fn flush_during_export(&mut self) -> bool {
+        bursts::flush_during_export()
     }
 
     fn otlp(&mut self, spans: u16) -> bool {
-        exports::otlp(spans)
+        setup::otlp_accepts(spans)
     }
 
     fn jaeger(&mut self, spans: u16) -> bool {
-        exports::jaeger(spans)
+        setup::jaeger_accepts(spans)
     }
 
-    fn service(&mut self, service: String) -> [Option<String>; 3] {
-        on_new_thread(move || exports::service(&service))
+    fn service_names(&mut self, service: String) -> ServiceNames {
+        self.threads.run(Thread::First, move |_| setup::service_names(&service))
     }
 
-    fn context(&mut self, trace: String, span: String) -> Context {
-        headers::fresh(trace, span)
+    fn new_context(&mut self, trace: String, span: String) -> Context {
+        headers::new_context(trace, span)
     }
 
-    fn inject(&mut self, context: Context) -> (Option<String>, Option<Vec<String>>) {
+    fn inject(&mut self, context: Context) -> Headers {
         headers::inject(context)
     }
 
@@ -228,40 +293,46 @@ impl Telemetry for Driver {
         headers::extract(traceparent, tracestate)
     }
 
-    fn reread(&mut self, context: Context) -> Option<Context> {
-        headers::reread(context)
+    fn round_trip(&mut self, context: Context) -> Option<Context> {
+        headers::round_trip(&headers::to_span_context(context))
     }
 
-    fn reread_caller(&mut self, flags: u8) -> Option<Context> {
-        headers::reread_caller(flags)
+    fn round_trip_caller(&mut self, flags: u8) -> Option<Context> {
+        headers::round_trip(&headers::caller(flags))
     }
 
-    fn add(&mut self, meter: Slot, counter: String, value: i64) {
+    fn add(&mut self, meter: u8, counter: String, value: i64) {
         self.meters.add(meter, &counter, value);
     }
 
-    fn count(&mut self, meter: Slot, counter: String) -> i64 {
+    fn count(&mut self, meter: u8, counter: String) -> i64 {
         self.meters.count(meter, &counter)
     }
 
-    fn record(&mut self, meter: Slot, histogram: String, value: f64) {
+    fn record(&mut self, meter: u8, histogram: String, value: f64) {
         self.meters.record(meter, &histogram, value);
     }
 
-    fn record_nan(&mut self, meter: Slot, histogram: String) {
+    fn record_nan(&mut self, meter: u8, histogram: String) {
         self.meters.record(meter, &histogram, f64::NAN);
     }
 
-    fn values(&mut self, meter: Slot, histogram: String) -> Vec<f64> {
+    fn record_many(&mut self, count: u16) {
+        for value in (1..=count).rev() {
+            self.meters.record(0, "a", value.into());
+        }
+    }
+
+    fn values(&mut self, meter: u8, histogram: String) -> Vec<f64> {
         self.meters.values(meter, &histogram)
     }
 
-    fn percentile(&mut self, meter: Slot, histogram: String, p: f64) -> Option<f64> {
-        self.meters.percentile(meter, &histogram, p)
+    fn percentile(&mut self, meter: u8, histogram: String, percent: f64) -> Option<f64> {
+        self.meters.percentile(meter, &histogram, percent)
     }
 
-    fn count_recorded(&mut self, count: u32) -> usize {
-        self.meters.count_recorded(count)
+    fn drop_handles(&mut self) {
+        self.meters.drop_handles();
     }
 
     fn count_counters(&mut self, count: u16) -> usize {
@@ -272,65 +343,39 @@ impl Telemetry for Driver {
         self.meters.count_histograms(count)
     }
 
-    fn record_many(&mut self, count: u16) {
-        for n in (1..=count).rev() {
-            self.meters.record(0, "a", n.into());
-        }
+    fn count_recorded(&mut self, count: u32) -> usize {
+        self.meters.count_recorded(count)
     }
 
-    fn drop_handles(&mut self) {
-        self.meters.drop_handles();
+    fn race_additions(&mut self, first: i64, second: i64, schedule: Schedule) -> Raced<()> {
+        self.meters.race_additions(first, second, schedule)
     }
 
-    fn exported_after(&mut self, operations: Vec<Operation>) -> Vec<String> {
-        parents::exported_after(operations)
+    fn race_count(&mut self, value: i64, schedule: Schedule) -> Raced<Option<i64>> {
+        self.meters.race_count(value, schedule)
     }
 
-    fn two_providers(&mut self) -> [Vec<String>; 2] {
-        on_new_thread(exports::two_providers)
+    fn race_records(&mut self, first: f64, second: f64, schedule: Schedule) -> Raced<()> {
+        self.meters.race_records(first, second, schedule)
     }
 
-    fn export_after_errors(&mut self, errors: u8) -> bool {
-        exports::export_after_errors(errors)
-    }
-
-    fn exported_copies(&mut self, user: String, others: u16) -> Vec<(bool, Vec<(String, String)>)> {
-        exports::exported_copies(&user, others)
-    }
-
-    fn exported_burst(&mut self, spans: u32) -> usize {
-        exports::exported_burst(spans)
-    }
-
-    fn exported_overlapping(&mut self, spans: u16, flags: u8) -> usize {
-        exports::exported_overlapping(spans, flags)
-    }
-
-    fn exported_beside_failure(&mut self, spans: u16) -> [usize; 2] {
-        exports::exported_beside_failure(spans)
-    }
-
-    fn race_ids(&mut self, schedule: Schedule) -> Raced<(String, String)> {
-        ids::race(schedule)
-    }
-
-    fn race_exports(&mut self, a: ExportCall, b: ExportCall, schedule: Schedule) -> Raced<Vec<String>> {
-        exports::race(self, a, b, schedule)
-    }
-
-    fn race_additions(&mut self, a: i64, b: i64, schedule: Schedule) -> Raced<()> {
-        self.meters.race_additions(a, b, schedule)
-    }
-
-    fn race_records(&mut self, a: f64, b: f64, schedule: Schedule) -> Raced<()> {
-        self.meters.race_records(a, b, schedule)
+    fn race_values(&mut self, value: f64, schedule: Schedule) -> Raced<()> {
+        self.meters.race_values(value, schedule)
     }
 
     fn race_percentile(&mut self, value: f64, schedule: Schedule) -> Raced<()> {
         self.meters.race_percentile(value, schedule)
     }
+}
 
-    fn layer_sees_child(&mut self) -> bool {
-        layers::layer_sees_child()
-    }
+/// Calls `info_span!` without a parent.
+fn open_span(name: &str) -> Span {
+    info_span!(name)
+}
+
+/// Calls `info_span!` with an explicit parent.
+fn open_child(name: &str, parent: &Span) -> Span {
+    // As in the course, the parent is named by a variable that owns it.
+    let parent = parent.clone();
+    info_span!(name, parent)
 }

@@ -1,22 +1,101 @@
-//! The protocol of EX19: spans, layers, exporters, headers and meters in numbered slots.
+//! The protocol of EX19: spans, layers, exporters, headers and meters.
 //!
-//! Responses omit unspecified details. Random IDs are replaced by the number of their span,
-//! attributes are limited to the keys that scripts use, and a `tracestate` is a list of members.
+//! Responses omit unspecified details. A random ID is replaced by the label of its span, attributes
+//! are limited to the keys that scripts use, and a `tracestate` is a list of members.
 
 use runner::schedule::{Raced, Schedule};
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeSet;
 use std::fmt;
 
-/// The number of a span, an exporter, a layer or an instrument.
-pub type Slot = u8;
-
-/// The attribute keys of scripts, besides those that start with `key-`. A submission may add
-/// others.
+/// The attribute keys of scripts, besides the keys that start with `key-`. A submission may add
+/// other keys.
 pub const KEYS: [&str; 6] = ["http.method", "http.url", "user", "User", "user.id", " usér "];
 
-/// The trace and the span of a caller in another service.
-pub const CALLER: (&str, &str) = ("0af7651916cd43dd8448eb211c80319c", "b7ad6b7169203331");
+/// The trace ID of a caller in another service.
+pub const CALLER_TRACE: &str = "0af7651916cd43dd8448eb211c80319c";
+/// The span ID of a caller in another service.
+pub const CALLER_SPAN: &str = "b7ad6b7169203331";
+
+/// The flags of the caller that has no `trace_state`.
+pub const FLAGS_WITHOUT_STATE: u8 = 3;
+/// The flags of the caller whose `trace_state` has the most members that the standard allows.
+pub const FLAGS_WITH_LONGEST_STATE: u8 = 255;
+
+/// The start of the name of each span that no tracer has started.
+pub const WITHOUT_TRACER: &str = "work-";
+
+/// The attributes of a span as keys and values, sorted by key.
+pub type Attributes = Vec<(String, String)>;
+
+/// The thread on which a span is created and used.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub enum Thread {
+    /// The thread that runs all scripts. No script enters a span here, because a span that wrongly
+    /// stayed current would affect later scripts.
+    Main,
+    /// A thread that lives as long as the script.
+    First,
+    /// Another thread that lives as long as the script.
+    Second,
+}
+
+/// A variable that holds a span.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Slot {
+    /// The thread that owns the variable.
+    pub thread: Thread,
+    /// The number of the variable on its thread.
+    pub number: u16,
+}
+
+impl Slot {
+    /// Returns the name that a span from `Span::new` or `info_span!` gets in this slot.
+    pub fn name_without_tracer(self) -> String {
+        format!("{WITHOUT_TRACER}{self}")
+    }
+
+    /// Returns `statement`, with a comment if the slot is on the second thread.
+    fn on_its_thread(self, statement: &str) -> String {
+        match self.thread {
+            Thread::Main | Thread::First => statement.to_owned(),
+            Thread::Second => format!("{statement} // on a second thread"),
+        }
+    }
+
+    /// Returns the statement that assigns `expression` to this slot.
+    fn assign(self, expression: &str) -> String {
+        self.on_its_thread(&format!("let mut {self} = {expression};"))
+    }
+}
+
+impl fmt::Display for Slot {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self.thread {
+            Thread::Main | Thread::First => write!(f, "s{}", self.number),
+            Thread::Second => write!(f, "t{}", self.number),
+        }
+    }
+}
+
+/// A new trace ID and a new span ID.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct IdPair {
+    /// The trace ID.
+    pub trace: String,
+    /// The span ID.
+    pub span: String,
+}
+
+/// The arguments of `Span::new`, or the fields in which a span keeps them.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Origin {
+    /// The name.
+    pub name: String,
+    /// The trace ID.
+    pub trace: String,
+    /// The ID of the parent.
+    pub parent: Option<String>,
+}
 
 /// The status of a span.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -29,116 +108,40 @@ pub enum Status {
     Error(String),
 }
 
-/// Whether the times of a span are those at which things happened.
+/// Says for each time of a span whether the time is right.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Times {
-    /// `start_time` lies within the call that made the span.
+    /// `start_time` lies within the call that created the span.
     pub start: bool,
     /// The `timestamp` of an event lies within `add_event`.
     pub event: bool,
     /// `end_time` lies within `end`.
     pub end: bool,
-    /// There is a `duration` from then on, and it is the time between start and end.
+    /// `duration` is `None` before the end, and then the time between start and end.
     pub duration: bool,
-    /// Ending it again changes nothing.
+    /// A second `end` changes no time.
     pub once: bool,
-}
-
-/// An operation that creates, enters or leaves a span.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Operation {
-    /// A span of `info_span!`.
-    Open(Slot),
-    /// One of `info_span!` below the span in another slot, if there is one.
-    Under(Slot, Slot),
-    /// A span of a tracer.
-    Start(Slot),
-    /// A span from `start_with_context`, with the caller's flags.
-    Receive(Slot, u8),
-    /// The span in the slot is entered. A guard of the slot is dropped before.
-    Enter(Slot),
-    /// The guard of the slot is dropped.
-    Leave(Slot),
-    /// The guard of the slot is dropped by a panic that is then caught.
-    Unwind(Slot),
-    /// The span ends, after its guard is dropped. It is not entered again.
-    End(Slot),
-    /// A span from `Span::new`, in a new trace and without a parent.
-    New(Slot),
-}
-
-/// Calls on the script's provider that may overlap with others.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub enum ExportCall {
-    /// Starts and ends the span with the name of this slot.
-    Finish(Slot),
-    /// Calls `force_flush`.
-    Flush,
-    /// Does both, in this order.
-    FinishAndFlush(Slot),
-}
-
-impl fmt::Display for ExportCall {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match *self {
-            Self::Finish(s) => write!(f, "provider.tracer(\"t\").start({:?}).end()", name(s)),
-            Self::Flush => write!(f, "provider.force_flush()"),
-            Self::FinishAndFlush(s) => write!(f, "{{ {}; {} }}", Self::Finish(s), Self::Flush),
-        }
-    }
-}
-
-/// The owner of an ID.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub enum IdOwner {
-    /// The span with this number, in order of creation from 0.
-    Span(u32),
-    /// The caller in another service.
-    Caller,
-    /// No known span.
-    Unknown,
-}
-
-/// The position of a span in its trace.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Lineage {
-    /// The first of its trace.
-    pub trace_of: IdOwner,
-    /// Its parent.
-    pub parent: Option<IdOwner>,
-}
-
-/// A span context. Only the sampled flag is compared.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Context {
-    /// The trace.
-    pub trace: String,
-    /// The span.
-    pub span: String,
-    /// Whether the trace is sampled.
-    pub sampled: bool,
-    /// The members of `tracestate`.
-    pub state: Vec<String>,
-}
-
-/// A call that a layer received.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub enum LayerCall {
-    /// A span of this name began.
-    New(String),
-    /// The span ended; the flag says whether it had a duration.
-    Close(String, bool),
 }
 
 /// The contents of a span.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Record {
-    /// Its attributes, those of [`KEYS`], in order.
-    pub attributes: Vec<(String, String)>,
-    /// The names of its events.
+pub struct Contents {
+    /// The attributes.
+    pub attributes: Attributes,
+    /// The names of the events.
     pub events: Vec<String>,
-    /// Its status.
+    /// The status.
     pub status: Status,
+}
+
+/// The position of a span in its trace. Spans are given by their labels: `s0` for the first span
+/// in that slot, `s0 #2` for the second, `caller` for the remote caller, or else `unknown`.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Lineage {
+    /// The first span that had the same trace ID.
+    pub trace_of: String,
+    /// The parent.
+    pub parent: Option<String>,
 }
 
 /// The result of `SpanContext::from_span`.
@@ -152,89 +155,170 @@ pub struct Inherited {
     pub state: Vec<String>,
 }
 
-/// Returns the `trace_state` of the caller with these flags, so that callers differ.
+/// A call that a layer received.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum LayerCall {
+    /// `on_new_span`.
+    New {
+        /// The name of the span.
+        name: String,
+    },
+    /// `on_close`.
+    Close {
+        /// The name of the span.
+        name: String,
+        /// Whether the span had a duration during the call.
+        has_duration: bool,
+    },
+}
+
+/// The behaviour of an exporter.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Exporter {
+    /// Accepts every batch at once.
+    Working,
+    /// Returns an error for every batch, until the step `repair`.
+    Failing,
+    /// Accepts every batch, but takes long for the first batch on a thread of the submission.
+    Slow,
+}
+
+/// A span that an exporter received.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Exported {
+    /// The name.
+    pub name: String,
+    /// Whether the span, trace and parent IDs are those of the original span.
+    pub same_ids: bool,
+    /// Whether the attributes are those that the original span had at its end.
+    pub same_attributes: bool,
+}
+
+/// A span that an exporter received, with some of its contents.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ExportedCopy<T> {
+    /// Whether the other fields that the step compares are those of the original span.
+    pub is_same_span: bool,
+    /// The contents.
+    pub contents: T,
+}
+
+/// Calls on provider 0 that may overlap with other calls.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum ExportCall {
+    /// Starts and ends a span with this number in its name.
+    Finish(u8),
+    /// Calls `force_flush`.
+    Flush,
+    /// Does both, in this order.
+    FinishAndFlush(u8),
+}
+
+impl ExportCall {
+    /// Returns the name of the span that the call starts and ends, if there is such a span.
+    pub fn span_name(self) -> Option<String> {
+        match self {
+            Self::Finish(number) | Self::FinishAndFlush(number) => Some(format!("s{number}")),
+            Self::Flush => None,
+        }
+    }
+
+    /// Returns whether the call includes `force_flush`.
+    pub fn flushes(self) -> bool {
+        !matches!(self, Self::Finish(_))
+    }
+}
+
+impl fmt::Display for ExportCall {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match *self {
+            Self::Finish(number) => write!(f, "provider0.tracer(\"t\").start(\"s{number}\").end()"),
+            Self::Flush => write!(f, "provider0.force_flush()"),
+            Self::FinishAndFlush(number) => write!(f, "{{ {}; {} }}", Self::Finish(number), Self::Flush),
+        }
+    }
+}
+
+/// The attribute `service.name` of three spans of one provider.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ServiceNames {
+    /// The attribute of a root span.
+    pub root: Option<String>,
+    /// The attribute of a child of a remote caller.
+    pub remote_child: Option<String>,
+    /// The attribute of a child of the current span.
+    pub local_child: Option<String>,
+}
+
+/// A span context. Of its flags, only the sampled flag is compared.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Context {
+    /// The trace ID.
+    pub trace: String,
+    /// The span ID.
+    pub span: String,
+    /// Whether the trace is sampled.
+    pub sampled: bool,
+    /// The members of `tracestate`.
+    pub state: Vec<String>,
+}
+
+/// The headers that `inject` wrote.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Headers {
+    /// The value of `traceparent`.
+    pub traceparent: Option<String>,
+    /// The members of `tracestate`.
+    pub tracestate: Option<Vec<String>>,
+}
+
+/// Returns the `trace_state` of the remote caller with these flags, so that callers differ.
 pub fn caller_state(flags: u8) -> String {
+    const MAX_MEMBERS: usize = 32;
+
     match flags {
-        3 => String::new(),
-        255 => Vec::from_iter((0..32).map(|n| format!("vendor{n}=Value{n:012}"))).join(","),
+        FLAGS_WITHOUT_STATE => String::new(),
+        FLAGS_WITH_LONGEST_STATE => {
+            let members = (0..MAX_MEMBERS).map(|number| format!("vendor{number}=Value{number:012}"));
+            Vec::from_iter(members).join(",")
+        }
         _ => format!("vendor={flags}"),
     }
 }
 
-/// The name of the span in a slot.
-pub fn name(s: Slot) -> String {
-    format!("span-{s}")
+/// Renders the statement that starts a span under the remote caller with these `flags`.
+fn render_receive(provider: u8, slot: Slot, flags: u8) -> String {
+    let state = caller_state(flags);
+    let caller = format!("&caller /* trace_flags: {flags}, trace_state: {state:?} */");
+    let tracer = format!("provider{provider}.tracer(\"{slot}\")");
+    slot.assign(&format!("{tracer}.start_with_context(\"{slot}\", {caller})"))
 }
 
-/// Renders an operation as Rust code.
-fn line(operation: &Operation) -> String {
-    match operation {
-        Operation::Open(s) => format!("let s{s} = info_span!(\"work\");"),
-        Operation::Under(s, of) => format!("let s{s} = info_span!({:?}, s{of});", name(*s)),
-        Operation::Start(s) => format!("let s{s} = provider.tracer(\"t\").start({:?});", name(*s)),
-        Operation::Receive(s, flags) => format!(
-            "let s{s} = provider.tracer(\"t\").start_with_context({:?}, &caller /* trace_flags: {flags}, trace_state: {:?} */);",
-            name(*s),
-            caller_state(*flags)
-        ),
-        Operation::Unwind(s) => format!("catch_unwind(|| {{ let _guard = guard{s}; panic!() }});"),
-        Operation::End(s) => format!("s{s}.end();"),
-        Operation::New(s) => format!("let s{s} = Span::new({:?}, TraceId::generate(), None);", name(*s)),
-        Operation::Enter(s) => format!("let guard{s} = s{s}.enter();"),
-        Operation::Leave(s) => format!("drop(guard{s});"),
-    }
-}
-
-/// Renders the operations that the driver performs, and the guards that it drops on the way.
-fn lines(operations: &[Operation]) -> String {
-    use Operation::{End, Enter, Leave, New, Open, Receive, Start, Under, Unwind};
-    let (mut made, mut open, mut guards) = (BTreeSet::new(), BTreeSet::new(), BTreeSet::new());
-    let mut lines = Vec::new();
-    for operation in operations {
-        if let Enter(s) | Leave(s) | End(s) = *operation
-            && guards.remove(&s)
-        {
-            lines.push(line(&Leave(s)));
-        }
-        let is_performed = match *operation {
-            Under(_, parent) if !made.contains(&parent) => false,
-            Open(s) | Under(s, _) | Start(s) | Receive(s, _) | New(s) => {
-                made.insert(s);
-                open.insert(s);
-                true
-            }
-            Enter(s) => open.contains(&s) && guards.insert(s),
-            Leave(_) => false,
-            Unwind(s) => guards.remove(&s),
-            End(s) => {
-                open.remove(&s);
-                made.contains(&s)
-            }
-        };
-        lines.extend(is_performed.then(|| line(operation)));
-    }
-    lines.join(" ")
-}
-
-/// A status as the student would write it.
-fn status(status: &Status) -> String {
+/// Renders a status as a Rust expression.
+fn render_status(status: &Status) -> String {
     match status {
         Status::Error(message) => format!("SpanStatus::Error({message:?}.into())"),
-        plain => format!("SpanStatus::{plain:?}"),
+        Status::Unset | Status::Ok => format!("SpanStatus::{status:?}"),
     }
 }
 
-/// Headers as the student would write them.
-fn headers(traceparent: Option<&String>, tracestate: Option<&String>) -> String {
-    let header = |name: &str, value: Option<&String>| value.map(|value| format!("({name:?}, {value:?})"));
-    let all = [header("traceparent", traceparent), header("tracestate", tracestate)];
-    format!("[{}]", all.into_iter().flatten().collect::<Vec<_>>().join(", "))
+/// Renders the headers that are present as a Rust array of names and values.
+fn render_headers(traceparent: Option<&String>, tracestate: Option<&String>) -> String {
+    let mut entries = Vec::new();
+    if let Some(value) = traceparent {
+        entries.push(format!("(\"traceparent\", {value:?})"));
+    }
+    if let Some(value) = tracestate {
+        entries.push(format!("(\"tracestate\", {value:?})"));
+    }
+    format!("[{}]", entries.join(", "))
 }
 
 /// Declares the objects that the driver creates when a script first mentions them.
 fn implicit_setup(script: &[Step]) -> Vec<String> {
     let lines = [
-        "let provider = TracerProvider::builder().with_exporter(exporter0).build();",
+        "let provider0 = TracerProvider::builder().with_exporter(exporter).build();",
+        "let provider1 = TracerProvider::builder().with_exporter(other_exporter).build();",
         "let propagator = TraceContextPropagator::new();",
         "let meter0 = Meter::new(\"meter0\");",
         "let meter1 = Meter::new(\"meter1\");",
@@ -243,158 +327,165 @@ fn implicit_setup(script: &[Step]) -> Vec<String> {
 }
 
 runner::protocol! {
-    /// Steps on a missing span do nothing. The default provider has one exporter.
+    /// A step does nothing if its span is missing, or if the statement leaves its effect open. A
+    /// provider has one working exporter, unless the step `provide` has created the provider.
     pub trait Telemetry {
-        /// So many trace identifiers from each of some threads.
+        /// Generates `count` trace IDs on each of several threads.
         fn trace_ids(threads: u8, count: u16) -> Vec<String> => "TraceId::generate() // {count} times on each of {threads} threads";
-        /// So many span identifiers.
+        /// Generates `count` span IDs on each of several threads.
         fn span_ids(threads: u8, count: u16) -> Vec<String> => "SpanId::generate() // {count} times on each of {threads} threads";
         /// Generates a trace ID and a span ID on each of two threads.
-        fn race_ids(schedule: Schedule) -> Raced<(String, String)> => "race(|| (TraceId::generate(), SpanId::generate()), || /* the same */)";
+        fn race_ids(schedule: Schedule) -> Raced<IdPair> => "race(|| (TraceId::generate(), SpanId::generate()), || /* the same */)";
 
-        /// Creates a span with `Span::new`.
-        fn make(s: Slot) => { format!("let mut s{s} = Span::new({:?}, TraceId::generate(), None);", name(*s)) };
-        /// A span of `info_span!`.
-        fn open(s: Slot) => { format!("let mut s{s} = info_span!({:?});", name(*s)) };
-        /// Name, trace and parent of a span that was given them.
-        fn given(name: String, trace: String, parent: Option<String>) -> (String, String, Option<String>) =>
-            "Span::new({name:?}, TraceId({trace:?}.into()), {parent:?}.map(SpanId)) // (name, trace_id, parent_id)";
-        /// Sets an attribute.
-        fn set_attribute(s: Slot, key: String, value: String) => "s{s}.set_attribute({key:?}, {value:?});";
-        /// Adds an event.
-        fn add_event(s: Slot, event: String) => "s{s}.add_event({event:?});";
-        /// Sets the status.
-        fn set_status(s: Slot, to: Status) => { format!("s{s}.set_status({});", status(to)) };
-        /// Ends a span.
-        fn end(s: Slot) => "s{s}.end();";
-        /// The attributes of a span.
-        fn attributes(s: Slot) -> Vec<(String, String)> => "s{s}.attributes";
-        /// The names of its events, each without attributes.
-        fn events(s: Slot) -> Vec<String> => "s{s}.events";
-        /// Its status.
-        fn status_of(s: Slot) -> Option<Status> => "s{s}.status";
-        /// Whether the span has a duration.
-        fn is_timed(s: Slot) -> bool => "s{s}.duration().is_some()";
-        /// The times of a span that is made, has an event, and is ended twice.
+        /// Creates the root of a new trace with `Span::new`.
+        fn new_span(slot: Slot) => { slot.assign(&format!("Span::new({:?}, TraceId::generate(), None)", slot.name_without_tracer())) };
+        /// Creates a span with `info_span!`.
+        fn open(slot: Slot) => { slot.assign(&format!("info_span!({:?})", slot.name_without_tracer())) };
+        /// Creates a span with `info_span!` and an explicit parent of the same thread.
+        fn open_under(slot: Slot, parent: Slot) => { slot.assign(&format!("info_span!({:?}, {parent})", slot.name_without_tracer())) };
+        /// Starts a span with a tracer.
+        fn start(provider: u8, slot: Slot) => { slot.assign(&format!("provider{provider}.tracer(\"{slot}\").start(\"{slot}\")")) };
+        /// Starts a span under the remote caller with these flags.
+        fn receive(provider: u8, slot: Slot, flags: u8) => { render_receive(*provider, *slot, *flags) };
+        /// Enters a span, unless the span has ended or its slot has a guard.
+        fn enter(slot: Slot) => { slot.on_its_thread(&format!("let guard_{slot} = {slot}.enter();")) };
+        /// Drops the guard of a slot.
+        fn leave(slot: Slot) => { slot.on_its_thread(&format!("drop(guard_{slot});")) };
+        /// Drops the guard of a slot during a panic, which is then caught.
+        fn unwind(slot: Slot) => { slot.on_its_thread(&format!("catch_unwind(|| {{ let _guard = guard_{slot}; panic!() }});")) };
+        /// Ends a span, unless its slot has a guard.
+        fn end(slot: Slot) => { slot.on_its_thread(&format!("{slot}.end();")) };
+
+        /// Sets an attribute of a span that has not ended.
+        fn set_attribute(slot: Slot, key: String, value: String) => "{slot}.set_attribute({key:?}, {value:?});";
+        /// Adds an event to a span that has not ended.
+        fn add_event(slot: Slot, event: String) => "{slot}.add_event({event:?});";
+        /// Sets the status of a span that has not ended.
+        fn set_status(slot: Slot, status: Status) => { format!("{slot}.set_status({});", render_status(status)) };
+        /// Returns the attributes of a span.
+        fn attributes(slot: Slot) -> Option<Attributes> => "{slot}.attributes";
+        /// Returns the names of the events of a span.
+        fn events(slot: Slot) -> Option<Vec<String>> => "{slot}.events";
+        /// Returns the status of a span.
+        fn status_of(slot: Slot) -> Option<Status> => "{slot}.status";
+        /// Returns whether a span has a duration.
+        fn has_duration(slot: Slot) -> Option<bool> => "{slot}.duration().is_some()";
+        /// Returns the trace and the parent with which a span was created.
+        fn lineage(slot: Slot) -> Option<Lineage> => "({slot}.trace_id, {slot}.parent_id) // the spans that these IDs come from";
+        /// Returns the context of a span.
+        fn inherited(slot: Slot) -> Option<Inherited> => "SpanContext::from_span(&{slot})";
+
+        /// Creates a span with `Span::new`, and returns the fields that keep the arguments.
+        fn origin_of_new_span(name: String, trace: String, parent: Option<String>) -> Origin =>
+            "Span::new({name:?}, TraceId({trace:?}.into()), {parent:?}.map(SpanId))";
+        /// Creates a span, adds events, and ends the span twice. Returns which times are right.
         fn times() -> Times => "span.start_time, event.timestamp, span.end_time, span.duration() // true where the time is right";
-
-        /// Returns the trace and parent of each created span.
-        fn lineages(operations: Vec<Operation>) -> Vec<Lineage> => { format!("{} // the trace and parent of each span", lines(operations)) };
-        /// Returns the context of each created span.
-        fn decisions(operations: Vec<Operation>) -> Vec<Inherited> => { format!("{} // SpanContext::from_span of each", lines(operations)) };
-        /// The same as `places` where nothing of the crate is imported.
-        fn unimported() -> Vec<Lineage> => "let a = ex19::info_span!(\"a\"); ex19::info_span!(\"b\", a); // without any `use`";
-        /// Whether a span is a root that is made on another thread than the one that entered
-        /// another span.
-        fn elsewhere() -> bool => "let _guard = span.enter(); thread::spawn(|| info_span!(\"other\").parent_id.is_none()).join()";
-        /// Nests spans, then leaves them one by one. Returns how many were current again just before
-        /// they were left.
+        /// Calls both forms of `info_span!` where nothing of the crate is imported.
+        fn open_without_imports() -> Vec<Lineage> => "let s0 = ex19::info_span!(\"s0\"); ex19::info_span!(\"s1\", s0); // without any `use`";
+        /// Nests spans, then leaves them one by one. Returns how many were current again just
+        /// before they were left.
         fn count_nested(depth: u16) -> usize => "/* enter {depth} nested spans; then, from the innermost: */ info_span!(\"child\"); drop(guard); // how many children have the right parent";
-        /// Which of some spans is the root, if one of them has no parent.
+        /// Builds a trace in which only the span number `orphan` has no parent. Returns the number
+        /// of the trace's root.
         fn root(spans: u8, orphan: Option<u8>) -> Option<u8> => "trace.root_span() // {spans} spans, without a parent: number {orphan:?}";
 
-        /// Installs a subscriber with so many layers.
-        fn watch(layers: u8) => "TracingSubscriber::new()/* {layers} times .with_layer(layer) */.init();";
+        /// Installs a subscriber with this number of layers.
+        fn install(layers: u8) => "TracingSubscriber::new()/* {layers} times .with_layer(layer) */.init();";
         /// Returns the calls that a layer of the current subscriber received.
-        fn layer_calls(layer: Slot) -> Vec<LayerCall> => "layer{layer}.calls()";
-        /// Returns the calls that a layer of the previous subscriber received.
+        fn layer_calls(layer: u8) -> Vec<LayerCall> => "layer{layer}.calls()";
+        /// Returns the calls that the first layer of the previous subscriber received.
         fn old_layer_calls() -> Vec<LayerCall> => "old_layer.calls()";
+        /// Returns whether both callbacks receive a child span as its creator sees it.
+        fn layer_sees_child() -> bool => "let mut child = info_span!(\"child\", parent); /* set contents */ child.end(); // the layer saw the same IDs and contents";
 
-        /// A provider with exporters, some of which do not work.
-        fn provide(exporters: Vec<bool>) => "let provider = TracerProvider::builder()/* exporters that work: {exporters:?} */.build();";
-        /// A span of the provider's.
-        fn start(s: Slot) => { format!("let mut s{s} = provider.tracer(\"t\").start({:?});", name(*s)) };
-        /// Starts a span under a remote caller with these flags.
-        fn receive(s: Slot, flags: u8) => { line(&Operation::Receive(*s, *flags)).replacen("let", "let mut", 1) };
-        /// The names of all spans that an exporter got, in alphabetical order.
-        fn exported(exporter: Slot) -> Vec<String> => "provider.force_flush(); exporter{exporter}.names()";
-        /// Returns the exported contents, and whether the exported name, IDs and times match the
-        /// span.
-        fn exported_contents(about: Record) -> Vec<(Record, bool)> => "span.end(); // with {about:?}; (exported contents, name, IDs and times are intact)";
-        /// For each export of one span, returns whether it has the span's name and IDs, and its
-        /// attributes.
-        fn exported_copies(user: String, others: u16) -> Vec<(bool, Vec<(String, String)>)> => "span.set_attribute(\"user\", {user:?}); /* and {others} others */ span.end(); provider.force_flush(); // each export: (has the same name and IDs, attributes)";
-        /// Ends many spans while an exporter that runs on another thread lags. Returns how many it
-        /// has after a flush.
-        fn exported_burst(spans: u32) -> usize => "tracer.start(\"n\").end(); /* {spans} spans, while the exporter lags */ provider.force_flush(); exporter.names().len()";
-        /// Starts spans under a caller with these flags, and only then ends them. Returns how many
-        /// the exporter has after a flush.
-        fn exported_overlapping(spans: u16, flags: u8) -> usize => "tracer.start_with_context(\"n\", &caller /* trace_flags: {flags} */); /* {spans} spans, then end them all */ provider.force_flush(); exporter.names().len()";
-        /// Ends spans and drops the provider. Returns how many spans the two exporters have, between
-        /// which a third one fails.
-        fn exported_beside_failure(spans: u16) -> [usize; 2] => "/* exporters that work: [true, false, true] */ tracer.start(\"n\").end(); /* {spans} spans */ drop(provider); [exporter0.names().len(), exporter2.names().len()]";
+        /// Creates a provider with these exporters, unless the provider exists.
+        fn provide(provider: u8, exporters: Vec<Exporter>) => "let provider{provider} = TracerProvider::builder()/* exporters: {exporters:?} */.build();";
+        /// Makes the failing exporters of a provider work. Their lists omit all earlier spans.
+        fn repair(provider: u8) => "repair_failing_exporters(&provider{provider}); // from now on they work, and list the spans that start later";
+        /// Flushes a provider. Returns, for each exporter, the sorted spans of tracers that the
+        /// exporter has received.
+        fn exported(provider: u8) -> Vec<Vec<Exported>> => "provider{provider}.force_flush(); spans_of_each_exporter()";
+        /// Like `exported`, but drops all spans and then the provider, and does not flush. The
+        /// lists omit the spans that were dropped without `end`.
+        fn exported_after_drop(provider: u8) -> Vec<Vec<Exported>> => "drop(all_spans); drop(provider{provider}); spans_of_each_exporter()";
         /// Makes calls on two threads. A thread that flushes returns the names that the first
         /// exporter then has.
-        fn race_exports(a: ExportCall, b: ExportCall, schedule: Schedule) -> Raced<Vec<String>> => "race(|| {a}, || {b}) // exporter0.names() after each flush";
-        /// So many spans on each of some threads, some of which flush meanwhile; the names of all
-        /// that are exported.
-        fn together(threads: u8, spans: u8) -> Vec<String> => "tracer.start(\"t-n\").end(); // {spans} on each of {threads} threads that share the provider";
-        /// So many spans that end, the first of them before a flush; the names of all that are
-        /// exported when spans and provider are gone.
-        fn exported_on_drop(spans: u16, flushed: u16) -> Vec<String> =>
-            "tracer.start(\"n\").end(); /* {spans} spans; force_flush after {flushed} */ drop(provider); exporter.names()";
-        /// Whether a span has arrived when a flush returns that began while another thread's flush
-        /// was exporting it.
-        fn flush_meanwhile() -> bool => "span.end(); /* another thread flushes, and export takes its time */ provider.force_flush(); exporter.names().contains(&span.name)";
-        /// Whether the exporter for OTLP takes so many spans.
+        fn race_exports(first: ExportCall, second: ExportCall, schedule: Schedule) -> Raced<Vec<String>> => "race(|| {first}, || {second}) // the exporter's spans after each flush";
+
+        /// Exports a span with these contents. Compares the name, IDs and times of each copy.
+        fn exported_contents(contents: Contents) -> Vec<ExportedCopy<Contents>> => "span.end(); /* with {contents:?} */ provider.force_flush(); exporter.spans()";
+        /// Exports a span with attributes. Compares the name and IDs of each copy.
+        fn exported_attributes(user: String, others: u16) -> Vec<ExportedCopy<Attributes>> => "span.set_attribute(\"user\", {user:?}); /* and {others} others */ span.end(); provider.force_flush(); exporter.spans()";
+        /// Ends many spans while an exporter on another thread lags. Returns how many spans the
+        /// exporter has after a flush.
+        fn exported_burst(spans: u32) -> usize => "tracer.start(\"n\").end(); /* {spans} spans, while the exporter lags */ provider.force_flush(); exporter.spans().len()";
+        /// Starts spans under a caller with these flags, and only then ends them. Returns how many
+        /// spans the exporter has after a flush.
+        fn exported_overlapping(spans: u16, flags: u8) -> usize => "tracer.start_with_context(\"n\", &caller /* trace_flags: {flags} */); /* {spans} spans, then end them all */ provider.force_flush(); exporter.spans().len()";
+        /// Ends spans and drops a provider whose second exporter fails. Returns how many spans the
+        /// first and the third exporter have.
+        fn exported_beside_failure(spans: u16) -> [usize; 2] => "/* exporters: [Working, Failing, Working] */ tracer.start(\"n\").end(); /* {spans} spans */ drop(provider); [exporter0.spans().len(), exporter2.spans().len()]";
+        /// Ends spans on several threads, some of which also flush. Returns the exported names.
+        fn exported_from_threads(threads: u8, spans: u8) -> Vec<String> => "tracer.start(\"thread-number\").end(); /* {spans} on each of {threads} threads, some of which also flush */ provider.force_flush(); exporter.names()";
+        /// Flushes while another thread's flush is exporting a span. Returns whether the span has
+        /// then arrived.
+        fn flush_during_export() -> bool => "span.end(); /* another thread flushes, and export takes its time */ provider.force_flush(); exporter.names().contains(&span.name)";
+
+        /// Returns whether `OtlpExporter` accepts a batch of this size.
         fn otlp(spans: u16) -> bool => "OtlpExporter::new(\"http://localhost:4317\").export(/* {spans} spans */).is_ok()";
-        /// Whether the exporter for Jaeger does.
+        /// Returns whether `JaegerExporter` accepts a batch of this size.
         fn jaeger(spans: u16) -> bool => "JaegerExporter::new(\"localhost:6831\").export(/* {spans} spans */).is_ok()";
-        /// The service that a span names.
-        fn service(service: String) -> [Option<String>; 3] =>
+        /// Calls `setup_tracing`, and returns the service that the provider's spans name.
+        fn service_names(service: String) -> ServiceNames =>
             "setup_tracing({service:?}, \"http://localhost:4317\").tracer(\"part\").start(\"any\").attributes.get(\"service.name\") // as a root, under a context, under a current span";
 
-        /// A new context.
-        fn context(trace: String, span: String) -> Context => "SpanContext::new(TraceId({trace:?}.into()), SpanId({span:?}.into()))";
-        /// The headers of a context: `traceparent`, and the members of `tracestate`.
-        fn inject(context: Context) -> (Option<String>, Option<Vec<String>>) => "propagator.inject(&{context:?}, &mut headers); headers";
-        /// The context of headers.
+        /// Creates a context.
+        fn new_context(trace: String, span: String) -> Context => "SpanContext::new(TraceId({trace:?}.into()), SpanId({span:?}.into()))";
+        /// Returns the headers of a context.
+        fn inject(context: Context) -> Headers => "propagator.inject(&{context:?}, &mut headers); headers";
+        /// Returns the context of some headers.
         fn extract(traceparent: Option<String>, tracestate: Option<String>) -> Option<Context> => {
-            format!("propagator.extract(&HashMap::from({}))", headers(traceparent.as_ref(), tracestate.as_ref()))
+            format!("propagator.extract(&HashMap::from({}))", render_headers(traceparent.as_ref(), tracestate.as_ref()))
         };
-        /// The context of the headers of a context.
-        fn reread(context: Context) -> Option<Context> => "propagator.inject(&{context:?}, &mut headers); propagator.extract(&headers)";
-        /// The same for the context of a caller, whose flags may have unknown bits.
-        fn reread_caller(flags: u8) -> Option<Context> => "propagator.inject(&caller /* trace_flags: {flags} */, &mut headers); propagator.extract(&headers)";
+        /// Injects a context, and extracts it again.
+        fn round_trip(context: Context) -> Option<Context> => "propagator.inject(&{context:?}, &mut headers); propagator.extract(&headers)";
+        /// Like `round_trip`, for the remote caller, whose flags may have unknown bits.
+        fn round_trip_caller(flags: u8) -> Option<Context> => "propagator.inject(&caller /* trace_flags: {flags} */, &mut headers); propagator.extract(&headers)";
 
         /// Adds to a counter.
-        fn add(meter: Slot, counter: String, value: i64) => "meter{meter}.counter({counter:?}).add({value}).await;";
+        fn add(meter: u8, counter: String, value: i64) => "meter{meter}.counter({counter:?}).add({value}).await;";
         /// Reads a counter.
-        fn count(meter: Slot, counter: String) -> i64 => "meter{meter}.counter({counter:?}).get().await";
-        /// Adds 1 to many counters, and returns how many of them are then 1.
-        fn count_counters(count: u16) -> usize => "for n in 0..{count} {{ meter0.counter(&format!(\"c{{n}}\")).add(1).await; }} // how many of these counters are 1";
-        /// Adds to one counter on two threads.
-        fn race_additions(a: i64, b: i64, schedule: Schedule) -> Raced<()> => "race(|| meter0.counter(\"a\").add({a}), || meter0.counter(\"a\").add({b}));";
+        fn count(meter: u8, counter: String) -> i64 => "meter{meter}.counter({counter:?}).get().await";
         /// Records a value.
-        fn record(meter: Slot, histogram: String, value: f64) => "meter{meter}.histogram({histogram:?}).record({value:?}).await;";
+        fn record(meter: u8, histogram: String, value: f64) => "meter{meter}.histogram({histogram:?}).record({value:?}).await;";
         /// Records `NaN`.
-        fn record_nan(meter: Slot, histogram: String) => "meter{meter}.histogram({histogram:?}).record(f64::NAN).await;";
-        /// All values, the smallest first.
-        fn values(meter: Slot, histogram: String) -> Vec<f64> => "meter{meter}.histogram({histogram:?}).values().await // sorted";
-        /// A percentile.
-        fn percentile(meter: Slot, histogram: String, p: f64) -> Option<f64> => "meter{meter}.histogram({histogram:?}).percentile({p:?}).await";
+        fn record_nan(meter: u8, histogram: String) => "meter{meter}.histogram({histogram:?}).record(f64::NAN).await;";
         /// Records the values from `count` down to 1.
         fn record_many(count: u16) => "for n in (1..={count}).rev() {{ meter0.histogram(\"a\").record(n as f64).await; }}";
-        /// Records many rising values, and returns how many the histogram has.
-        fn count_recorded(count: u32) -> usize => "let h = meter0.histogram(\"a\"); for n in 0..{count} {{ h.record(n as f64).await; }} h.values().await.len()";
-        /// Records a value in many histograms, and returns how many of them then have one value.
-        fn count_histograms(count: u16) -> usize => "for n in 0..{count} {{ meter0.histogram(&format!(\"h{{n}}\")).record(1.0).await; }} // how many of these histograms have one value";
-        /// Records in one histogram on two threads.
-        fn race_records(a: f64, b: f64, schedule: Schedule) -> Raced<()> => "race(|| meter0.histogram(\"a\").record({a:?}), || meter0.histogram(\"a\").record({b:?}));";
-        /// Records a value while another thread computes a percentile.
-        fn race_percentile(value: f64, schedule: Schedule) -> Raced<()> => "race(|| meter0.histogram(\"a\").record({value:?}), || meter0.histogram(\"a\").percentile(50.0));";
+        /// Returns the values of a histogram, the smallest first.
+        fn values(meter: u8, histogram: String) -> Vec<f64> => "meter{meter}.histogram({histogram:?}).values().await // sorted";
+        /// Returns a percentile of a histogram.
+        fn percentile(meter: u8, histogram: String, percent: f64) -> Option<f64> => "meter{meter}.histogram({histogram:?}).percentile({percent:?}).await";
         /// Drops all handles to instruments.
         fn drop_handles() => "drop(all_counter_and_histogram_handles);";
 
-        /// Runs the operations, and returns the sorted names of the exported spans of tracers.
-        fn exported_after(operations: Vec<Operation>) -> Vec<String> => { format!("{} provider.force_flush(); exporter0.names() // without the spans of info_span!", lines(operations)) };
-        /// Returns the exports of two providers when a span of one is the parent of a span of the
-        /// other.
-        fn two_providers() -> [Vec<String>; 2] => "let a = tracer_a.start(\"a\"); let guard = a.enter(); tracer_b.start(\"b\").end(); drop(guard); a.end(); /* flush both */ [exporter_a.names(), exporter_b.names()]";
-        /// Whether an exporter still receives spans after returning errors.
-        fn export_after_errors(errors: u8) -> bool => "/* {errors} flushes get an export error */ tracer.start(\"later\").end(); provider.force_flush(); exporter.names().contains(\"later\")";
-        /// Whether both callbacks receive a child span as its creator sees it.
-        fn layer_sees_child() -> bool => "let mut child = info_span!(\"child\", parent); /* set contents */ child.end(); // the layer saw the same IDs and contents";
+        /// Adds 1 to many counters, and returns how many of them are then 1.
+        fn count_counters(count: u16) -> usize => "for n in 0..{count} {{ meter0.counter(&format!(\"c{{n}}\")).add(1).await; }} // how many of these counters are 1";
+        /// Records a value in many histograms, and returns how many of them then have one value.
+        fn count_histograms(count: u16) -> usize => "for n in 0..{count} {{ meter0.histogram(&format!(\"h{{n}}\")).record(1.0).await; }} // how many of these histograms have one value";
+        /// Records many rising values, and returns how many values the histogram has.
+        fn count_recorded(count: u32) -> usize => "let h = meter0.histogram(\"a\"); for n in 0..{count} {{ h.record(n as f64).await; }} h.values().await.len()";
+
+        /// Adds to one counter on two threads.
+        fn race_additions(first: i64, second: i64, schedule: Schedule) -> Raced<()> => "race(|| meter0.counter(\"a\").add({first}), || meter0.counter(\"a\").add({second}));";
+        /// Adds to a counter while another thread reads the counter.
+        fn race_count(value: i64, schedule: Schedule) -> Raced<Option<i64>> => "race(|| meter0.counter(\"a\").add({value}), || meter0.counter(\"a\").get())";
+        /// Records in one histogram on two threads.
+        fn race_records(first: f64, second: f64, schedule: Schedule) -> Raced<()> => "race(|| meter0.histogram(\"a\").record({first:?}), || meter0.histogram(\"a\").record({second:?}));";
+        /// Records a value while another thread reads the values.
+        fn race_values(value: f64, schedule: Schedule) -> Raced<()> => "race(|| meter0.histogram(\"a\").record({value:?}), || meter0.histogram(\"a\").values());";
+        /// Records a value while another thread computes a percentile.
+        fn race_percentile(value: f64, schedule: Schedule) -> Raced<()> => "race(|| meter0.histogram(\"a\").record({value:?}), || meter0.histogram(\"a\").percentile(50.0));";
     }
     setup = implicit_setup;
 }

@@ -1,68 +1,85 @@
 //! Contexts and headers as plain data.
 
-use ex19::{SpanContext, SpanId, TraceContextPropagator, TraceId};
-use ex19_protocol::{CALLER, Context, caller_state};
+use ex19::{Span, SpanContext, SpanId, TraceContextPropagator, TraceId};
+use ex19_protocol::{CALLER_SPAN, CALLER_TRACE, Context, Headers, Inherited, caller_state};
 use std::collections::HashMap;
 
 /// Returns the context of a caller in another service.
 pub(super) fn caller(flags: u8) -> SpanContext {
-    let (trace, span) = CALLER;
-    let mut caller = SpanContext::new(TraceId(trace.to_owned()), SpanId(span.to_owned()));
+    let mut caller = SpanContext::new(TraceId(CALLER_TRACE.to_owned()), SpanId(CALLER_SPAN.to_owned()));
     caller.trace_flags = flags;
     caller.trace_state = caller_state(flags);
     caller
 }
 
 /// Splits a `tracestate` list, and trims the white space around its members.
-pub(super) fn members(list: &str) -> Vec<String> {
+fn members(list: &str) -> Vec<String> {
     let members = list.split(',').map(|member| member.trim_matches([' ', '\t']));
     members.filter(|member| !member.is_empty()).map(str::to_owned).collect()
 }
 
-fn plain(context: SpanContext) -> Context {
+/// Returns whether the lowest bit of the flags is set.
+fn is_sampled(context: &SpanContext) -> bool {
+    context.trace_flags & 1 == 1
+}
+
+fn to_plain_context(context: SpanContext) -> Context {
     Context {
-        sampled: context.trace_flags & 1 == 1,
+        sampled: is_sampled(&context),
         state: members(&context.trace_state),
         trace: context.trace_id.0,
         span: context.span_id.0,
     }
 }
 
-pub(super) fn fresh(trace: String, span: String) -> Context {
-    plain(SpanContext::new(TraceId(trace), SpanId(span)))
+pub(super) fn to_span_context(plain: Context) -> SpanContext {
+    let mut context = SpanContext::new(TraceId(plain.trace), SpanId(plain.span));
+    context.trace_flags = u8::from(plain.sampled);
+    context.trace_state = plain.state.join(",");
+    context
 }
 
-/// The headers of a context.
-fn sent(context: Context) -> HashMap<String, String> {
-    let mut made = SpanContext::new(TraceId(context.trace), SpanId(context.span));
-    made.trace_flags = u8::from(context.sampled);
-    made.trace_state = context.state.join(",");
-    let mut headers = HashMap::new();
-    TraceContextPropagator::new().inject(&made, &mut headers);
-    headers
+pub(super) fn new_context(trace: String, span: String) -> Context {
+    to_plain_context(SpanContext::new(TraceId(trace), SpanId(span)))
 }
 
-pub(super) fn inject(context: Context) -> (Option<String>, Option<Vec<String>>) {
-    let mut headers = sent(context);
-    let state = headers.remove("tracestate");
-    (headers.remove("traceparent"), state.as_deref().map(members))
+/// Describes the context that `SpanContext::from_span` returns for `span`.
+pub(super) fn inherited(span: &Span) -> Inherited {
+    let context = SpanContext::from_span(span);
+    Inherited {
+        has_own_ids: context.trace_id == span.trace_id && context.span_id == span.span_id,
+        sampled: is_sampled(&context),
+        state: members(&context.trace_state),
+    }
 }
 
+/// Injects `context` into an empty carrier, and returns the two standard headers.
+pub(super) fn inject(context: Context) -> Headers {
+    let mut carrier: HashMap<String, String> = HashMap::new();
+    TraceContextPropagator::new().inject(&to_span_context(context), &mut carrier);
+
+    Headers {
+        traceparent: carrier.remove("traceparent"),
+        tracestate: carrier.remove("tracestate").as_deref().map(members),
+    }
+}
+
+/// Extracts a context from a carrier that has the given headers.
 pub(super) fn extract(traceparent: Option<String>, tracestate: Option<String>) -> Option<Context> {
-    let headers = [("traceparent", traceparent), ("tracestate", tracestate)];
-    let there = headers
-        .into_iter()
-        .filter_map(|(name, value)| Some((name.to_owned(), value?)));
-    TraceContextPropagator::new().extract(&there.collect()).map(plain)
+    let mut carrier = HashMap::new();
+    if let Some(value) = traceparent {
+        carrier.insert("traceparent".to_owned(), value);
+    }
+    if let Some(value) = tracestate {
+        carrier.insert("tracestate".to_owned(), value);
+    }
+
+    TraceContextPropagator::new().extract(&carrier).map(to_plain_context)
 }
 
-pub(super) fn reread(context: Context) -> Option<Context> {
-    TraceContextPropagator::new().extract(&sent(context)).map(plain)
-}
-
-pub(super) fn reread_caller(flags: u8) -> Option<Context> {
-    let propagator = TraceContextPropagator::new();
-    let mut headers = HashMap::new();
-    propagator.inject(&caller(flags), &mut headers);
-    propagator.extract(&headers).map(plain)
+/// Injects `context` into an empty carrier, and extracts a context from that carrier.
+pub(super) fn round_trip(context: &SpanContext) -> Option<Context> {
+    let mut carrier = HashMap::new();
+    TraceContextPropagator::new().inject(context, &mut carrier);
+    TraceContextPropagator::new().extract(&carrier).map(to_plain_context)
 }

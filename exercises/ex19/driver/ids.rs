@@ -1,29 +1,41 @@
-//! Identifiers that the submission draws.
+//! Identifiers that the submission generates.
 
 use ex19::{SpanId, TraceId};
+use ex19_protocol::IdPair;
 use runner::schedule::{self, Raced, Schedule};
 use std::thread;
 
-/// Generates `count` IDs on each of several threads.
-fn on_threads(threads: u8, count: u16, draw: fn() -> String) -> Vec<String> {
-    let workers: Vec<_> = (0..threads.clamp(1, 8))
-        .map(|_| thread::spawn(move || (0..count).map(|_| draw()).collect::<Vec<String>>()))
-        .collect();
-    let drawn = workers
-        .into_iter()
-        .map(|worker| worker.join().expect("drawing an identifier panicked"));
-    drawn.flatten().collect()
+const MAX_THREADS: u8 = 8;
+
+/// Calls `generate` `count` times on each of several threads, and returns all the IDs.
+fn generate_on_threads(threads: u8, count: u16, generate: fn() -> String) -> Vec<String> {
+    let generate_all = move || Vec::from_iter((0..count).map(|_| generate()));
+
+    let mut workers = Vec::new();
+    for _ in 0..threads.clamp(1, MAX_THREADS) {
+        workers.push(thread::spawn(generate_all));
+    }
+
+    let mut ids = Vec::new();
+    for worker in workers {
+        ids.extend(worker.join().expect("generating an identifier panicked"));
+    }
+    ids
 }
 
-pub(super) fn traces(threads: u8, count: u16) -> Vec<String> {
-    on_threads(threads, count, || TraceId::generate().0)
+pub(super) fn trace_ids(threads: u8, count: u16) -> Vec<String> {
+    generate_on_threads(threads, count, || TraceId::generate().0)
 }
 
-pub(super) fn spans(threads: u8, count: u16) -> Vec<String> {
-    on_threads(threads, count, || SpanId::generate().0)
+pub(super) fn span_ids(threads: u8, count: u16) -> Vec<String> {
+    generate_on_threads(threads, count, || SpanId::generate().0)
 }
 
-pub(super) fn race(schedule: Schedule) -> Raced<(String, String)> {
-    let generate = || (TraceId::generate().0, SpanId::generate().0);
+/// Generates a trace ID and a span ID on each of two threads.
+pub(super) fn race(schedule: Schedule) -> Raced<IdPair> {
+    let generate = || IdPair {
+        trace: TraceId::generate().0,
+        span: SpanId::generate().0,
+    };
     schedule::race(schedule, generate, generate)
 }

@@ -1,100 +1,97 @@
 //! Layers that record their calls.
 
-use super::{parents, spans};
+use super::{contents, open_child};
 use ex19::{Layer, Span, TracingSubscriber};
 use ex19_protocol::LayerCall;
 use std::sync::{Arc, Mutex, PoisonError, Weak};
 
-/// The calls that a layer received.
-#[derive(Default)]
-pub struct Log(Mutex<Vec<LayerCall>>);
+/// The entries that a layer wrote.
+pub struct Log<T>(Mutex<Vec<T>>);
 
-impl Log {
-    pub(super) fn read(&self) -> Vec<LayerCall> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner).clone()
+impl<T: Clone> Log<T> {
+    fn new() -> Arc<Self> {
+        Arc::new(Self(Mutex::default()))
     }
 
-    fn write(&self, call: LayerCall) {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner).push(call);
+    pub(super) fn read(&self) -> Vec<T> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 }
 
-/// Stays installed when its script is over, and writes nothing then.
-struct Listener(Weak<Log>);
+/// Appends `entry` to `log`, if the log still exists. A layer stays installed after its script.
+fn append<T>(log: &Weak<Log<T>>, entry: impl FnOnce() -> T) {
+    if let Some(log) = log.upgrade() {
+        let entry = entry();
+        log.0.lock().unwrap_or_else(PoisonError::into_inner).push(entry);
+    }
+}
 
-impl Layer for Listener {
+/// A layer that logs its calls.
+struct CallLogger(Weak<Log<LayerCall>>);
+
+impl Layer for CallLogger {
     fn on_new_span(&self, span: &Span) {
-        if let Some(log) = self.0.upgrade() {
-            log.write(LayerCall::New(span.name.clone()));
-        }
+        append(&self.0, || LayerCall::New {
+            name: span.name.clone(),
+        });
     }
 
     fn on_close(&self, span: &Span) {
-        if let Some(log) = self.0.upgrade() {
-            log.write(LayerCall::Close(span.name.clone(), span.duration().is_some()));
-        }
+        append(&self.0, || LayerCall::Close {
+            name: span.name.clone(),
+            has_duration: span.duration().is_some(),
+        });
     }
 }
 
-/// Installs a subscriber with so many layers.
-pub(super) fn install(layers: u8) -> Vec<Arc<Log>> {
-    let logs: Vec<Arc<Log>> = (0..layers).map(|_| Arc::default()).collect();
-    let listeners = logs.iter().map(|log| Listener(Arc::downgrade(log)));
-    listeners
-        .fold(TracingSubscriber::new(), TracingSubscriber::with_layer)
-        .init();
+/// Installs a subscriber with this number of layers, and returns the log of each layer.
+pub(super) fn install(layers: u8) -> Vec<Arc<Log<LayerCall>>> {
+    let mut subscriber = TracingSubscriber::new();
+    let mut logs = Vec::new();
+    for _ in 0..layers {
+        let log = Log::new();
+        subscriber = subscriber.with_layer(CallLogger(Arc::downgrade(&log)));
+        logs.push(log);
+    }
+
+    subscriber.init();
     logs
 }
 
-/// A layer that records both callbacks. It does nothing once its log is dropped.
-struct Observer(Weak<Mutex<Vec<String>>>);
+/// A layer that logs a description of each span that it is shown.
+struct SpanLogger(Weak<Log<String>>);
 
-impl Layer for Observer {
+impl Layer for SpanLogger {
     fn on_new_span(&self, span: &Span) {
-        if let Some(log) = self.0.upgrade() {
-            log.lock().unwrap_or_else(PoisonError::into_inner).push(describe(span));
-        }
+        append(&self.0, || describe(span));
     }
 
     fn on_close(&self, span: &Span) {
-        self.on_new_span(span);
+        append(&self.0, || describe(span));
     }
 }
 
+/// Returns the name, IDs and contents of `span` as a text.
 fn describe(span: &Span) -> String {
-    format!(
-        "{:?}",
-        (
-            &span.trace_id,
-            &span.span_id,
-            &span.parent_id,
-            spans::attributes(span),
-            spans::events(span),
-            spans::status(span)
-        )
-    )
+    format!("{} {:?}", contents::name_and_ids(span), contents::all(span))
 }
 
-/// Returns the spans that a layer is shown during `work`.
-fn observe(work: impl FnOnce()) -> Vec<String> {
-    let log = Arc::default();
-    TracingSubscriber::new()
-        .with_layer(Observer(Arc::downgrade(&log)))
-        .init();
-    work();
-    log.lock().unwrap_or_else(PoisonError::into_inner).clone()
-}
-
+/// Returns whether a layer is shown a child span as its creator sees it, at its start and its end.
 pub(super) fn layer_sees_child() -> bool {
-    let (parent, mut actual) = (spans::made("parent"), Vec::new());
-    let seen = observe(|| {
-        let mut child = parents::under("child", &parent);
-        actual.push(describe(&child));
-        child.set_attribute("user", "x");
-        child.add_event("event");
-        child.end();
-        actual.push(describe(&child));
-    });
-    // Dropping a copy of the parent may also notify the layer.
-    actual.iter().all(|span| seen.contains(span))
+    let parent = contents::root_span("parent");
+    let log = Log::new();
+    let layer = SpanLogger(Arc::downgrade(&log));
+    TracingSubscriber::new().with_layer(layer).init();
+
+    let mut child = open_child("child", &parent);
+    let at_start = describe(&child);
+
+    child.set_attribute("user", "x");
+    child.add_event("event");
+    child.end();
+    let at_end = describe(&child);
+
+    // The log may have more entries, because dropping a copy of the parent may notify the layer.
+    let shown = log.read();
+    shown.contains(&at_start) && shown.contains(&at_end)
 }

@@ -1,7 +1,6 @@
 //! Meters and their instruments.
 
 use ex19::{Counter, Histogram, Meter};
-use ex19_protocol::Slot;
 use runner::aio::{Flavor, Runtime};
 use runner::collections::VecMap;
 use runner::schedule::{Raced, Schedule};
@@ -19,9 +18,9 @@ fn new_meter() -> Meter {
 #[derive(Default)]
 pub struct Meters {
     runtime: Option<Runtime>,
-    meters: VecMap<Slot, Meter>,
-    counters: VecMap<(Slot, String), Counter>,
-    histograms: VecMap<(Slot, String), Histogram>,
+    meters: VecMap<u8, Meter>,
+    counters: VecMap<(u8, String), Counter>,
+    histograms: VecMap<(u8, String), Histogram>,
 }
 
 impl Meters {
@@ -29,20 +28,24 @@ impl Meters {
         self.runtime.get_or_insert_with(|| Runtime::new(Flavor::Paused))
     }
 
-    fn meter(&mut self, m: Slot) -> &Meter {
-        self.meters.entry(m).or_insert_with(new_meter)
+    fn meter(&mut self, meter: u8) -> &Meter {
+        self.meters.entry(meter).or_insert_with(new_meter)
     }
 
-    fn counter(&mut self, m: Slot, c: &str) -> Counter {
-        let new = self.meter(m).counter(c);
-        self.counters.entry((m, c.to_owned())).or_insert_with(|| new.clone());
-        new
+    /// Returns a new handle to a counter, and keeps the handle if it is the first.
+    fn counter(&mut self, meter: u8, name: &str) -> Counter {
+        let handle = self.meter(meter).counter(name);
+        let key = (meter, name.to_owned());
+        self.counters.entry(key).or_insert_with(|| handle.clone());
+        handle
     }
 
-    fn histogram(&mut self, m: Slot, h: &str) -> Histogram {
-        let new = self.meter(m).histogram(h);
-        self.histograms.entry((m, h.to_owned())).or_insert_with(|| new.clone());
-        new
+    /// Returns a new handle to a histogram, and keeps the handle if it is the first.
+    fn histogram(&mut self, meter: u8, name: &str) -> Histogram {
+        let handle = self.meter(meter).histogram(name);
+        let key = (meter, name.to_owned());
+        self.histograms.entry(key).or_insert_with(|| handle.clone());
+        handle
     }
 
     pub(super) fn drop_handles(&mut self) {
@@ -50,30 +53,35 @@ impl Meters {
         self.histograms.clear();
     }
 
-    pub(super) fn add(&mut self, m: Slot, c: &str, value: i64) {
-        let counter = self.counter(m, c);
+    pub(super) fn add(&mut self, meter: u8, name: &str, value: i64) {
+        let counter = self.counter(meter, name);
         self.runtime().block_on(async { counter.add(value).await });
     }
 
-    pub(super) fn count(&mut self, m: Slot, c: &str) -> i64 {
-        self.counter(m, c);
-        let old = self.counters[&(m, c.to_owned())].clone();
-        self.runtime().block_on(async { old.get().await })
+    /// Looks a counter up again, and then reads the counter through its first handle.
+    pub(super) fn count(&mut self, meter: u8, name: &str) -> i64 {
+        self.counter(meter, name);
+        let first_handle = self.counters[&(meter, name.to_owned())].clone();
+        self.runtime().block_on(async { first_handle.get().await })
     }
 
-    pub(super) fn record(&mut self, m: Slot, h: &str, value: f64) {
-        let histogram = self.histogram(m, h);
+    pub(super) fn record(&mut self, meter: u8, name: &str, value: f64) {
+        let histogram = self.histogram(meter, name);
         self.runtime().block_on(async { histogram.record(value).await });
     }
 
-    pub(super) fn values(&mut self, m: Slot, h: &str) -> Vec<f64> {
-        self.histogram(m, h);
-        let old = self.histograms[&(m, h.to_owned())].clone();
-        let mut values: Vec<f64> = self.runtime().block_on(async { old.values().await });
+    /// Looks a histogram up again, and then reads its values through its first handle. Returns the
+    /// values sorted.
+    pub(super) fn values(&mut self, meter: u8, name: &str) -> Vec<f64> {
+        self.histogram(meter, name);
+        let first_handle = self.histograms[&(meter, name.to_owned())].clone();
+
+        let mut values: Vec<f64> = self.runtime().block_on(async { first_handle.values().await });
         sort_by(&mut values, f64::total_cmp);
         values
     }
 
+    /// Records `count` values in one histogram, and returns how many values the histogram has.
     pub(super) fn count_recorded(&mut self, count: u32) -> usize {
         let histogram = self.histogram(0, "a");
         self.runtime().block_on(async {
@@ -84,41 +92,43 @@ impl Meters {
         })
     }
 
+    /// Adds 1 to `count` counters, and returns how many of the counters are then 1.
     pub(super) fn count_counters(&mut self, count: u16) -> usize {
         let (runtime, meter) = self.runtime_and_meter();
         runtime.block_on(async {
-            for n in 0..count {
-                meter.counter(&format!("c{n}")).add(1).await;
+            for number in 0..count {
+                meter.counter(&format!("c{number}")).add(1).await;
             }
 
             let mut kept = 0;
-            for n in 0..count {
-                let sum = meter.counter(&format!("c{n}")).get().await;
+            for number in 0..count {
+                let sum = meter.counter(&format!("c{number}")).get().await;
                 kept += usize::from(sum == 1);
             }
             kept
         })
     }
 
+    /// Records a value in `count` histograms, and returns how many of them then have one value.
     pub(super) fn count_histograms(&mut self, count: u16) -> usize {
         let (runtime, meter) = self.runtime_and_meter();
         runtime.block_on(async {
-            for n in 0..count {
-                meter.histogram(&format!("h{n}")).record(1.0).await;
+            for number in 0..count {
+                meter.histogram(&format!("h{number}")).record(1.0).await;
             }
 
             let mut kept = 0;
-            for n in 0..count {
-                let values = meter.histogram(&format!("h{n}")).values().await;
+            for number in 0..count {
+                let values = meter.histogram(&format!("h{number}")).values().await;
                 kept += usize::from(values.len() == 1);
             }
             kept
         })
     }
 
-    pub(super) fn percentile(&mut self, m: Slot, h: &str, p: f64) -> Option<f64> {
-        let histogram = self.histogram(m, h);
-        self.runtime().block_on(async { histogram.percentile(p).await })
+    pub(super) fn percentile(&mut self, meter: u8, name: &str, percent: f64) -> Option<f64> {
+        let histogram = self.histogram(meter, name);
+        self.runtime().block_on(async { histogram.percentile(percent).await })
     }
 
     /// Returns the runtime and meter 0.
@@ -127,24 +137,50 @@ impl Meters {
         (runtime, self.meters.entry(0).or_insert_with(new_meter))
     }
 
-    pub(super) fn race_additions(&mut self, a: i64, b: i64, schedule: Schedule) -> Raced<()> {
+    /// Looks up the counter `a` and adds to it, on two threads.
+    pub(super) fn race_additions(&mut self, first: i64, second: i64, schedule: Schedule) -> Raced<()> {
         let (runtime, meter) = self.runtime_and_meter();
-        let [first, second] = [a, b].map(|value| {
-            let counter = Shared(meter).lookup(|meter| meter.counter("a"));
-            move || async move { counter().add(value).await }
-        });
-        runtime.race(schedule, first, second)
+        let first_lookup = Shared(meter).lookup(|meter| meter.counter("a"));
+        let second_lookup = Shared(meter).lookup(|meter| meter.counter("a"));
+
+        let add_first = move || async move { first_lookup().add(first).await };
+        let add_second = move || async move { second_lookup().add(second).await };
+        runtime.race(schedule, add_first, add_second)
     }
 
-    pub(super) fn race_records(&mut self, a: f64, b: f64, schedule: Schedule) -> Raced<()> {
-        let (runtime, meter) = self.runtime_and_meter();
-        let [first, second] = [a, b].map(|value| {
-            let histogram = Shared(meter).lookup(|meter| meter.histogram("a"));
-            move || async move { histogram().record(value).await }
-        });
-        runtime.race(schedule, first, second)
+    /// Adds `value` to the counter `a` while another thread reads the counter. Only the reading
+    /// thread has a result.
+    pub(super) fn race_count(&mut self, value: i64, schedule: Schedule) -> Raced<Option<i64>> {
+        let counter = &self.counter(0, "a");
+        let add = || async move {
+            counter.add(value).await;
+            None
+        };
+        let read = || async move { Some(counter.get().await) };
+        self.runtime().race(schedule, add, read)
     }
 
+    /// Looks up the histogram `a` and records in it, on two threads.
+    pub(super) fn race_records(&mut self, first: f64, second: f64, schedule: Schedule) -> Raced<()> {
+        let (runtime, meter) = self.runtime_and_meter();
+        let first_lookup = Shared(meter).lookup(|meter| meter.histogram("a"));
+        let second_lookup = Shared(meter).lookup(|meter| meter.histogram("a"));
+
+        let record_first = move || async move { first_lookup().record(first).await };
+        let record_second = move || async move { second_lookup().record(second).await };
+        runtime.race(schedule, record_first, record_second)
+    }
+
+    /// Records `value` in the histogram `a` while another thread reads the values.
+    pub(super) fn race_values(&mut self, value: f64, schedule: Schedule) -> Raced<()> {
+        let histogram = &self.histogram(0, "a");
+        let read = || async move {
+            histogram.values().await;
+        };
+        self.runtime().race(schedule, || histogram.record(value), read)
+    }
+
+    /// Records `value` in the histogram `a` while another thread computes the median.
     pub(super) fn race_percentile(&mut self, value: f64, schedule: Schedule) -> Raced<()> {
         let histogram = &self.histogram(0, "a");
         let percentile = || async move {
@@ -163,6 +199,7 @@ struct Shared<'a, M>(&'a M);
 
 #[allow(dead_code, reason = "only one of the two lookups applies to a submission")]
 impl<'a, M: Sync> Shared<'a, M> {
+    /// Postpones `find` until the returned function is called, which happens during the race.
     fn lookup<H: 'a>(&self, find: fn(&M) -> H) -> Lookup<'a, H> {
         let meter = self.0;
         Box::new(move || find(meter))
@@ -175,6 +212,7 @@ trait LookUpNow<M> {
 }
 
 impl<M> LookUpNow<M> for Shared<'_, M> {
+    /// Calls `find` at once. The returned function only hands over the handle.
     fn lookup<H: Send + 'static>(&self, find: fn(&M) -> H) -> Lookup<'static, H> {
         let handle = find(self.0);
         Box::new(move || handle)

@@ -1,41 +1,78 @@
-//! Inheritance of the sampling decision and `tracestate`.
+//! Checks that spans inherit the sampling decision and `tracestate`.
 
-use crate::judge::{FLAGS, flags, slot, span, trace};
-use ex19_protocol::{Operation, Response, Script, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
+use crate::judge::generators::{first_slot, flags, main_slot, slots_on, span_id, trace_id};
+use crate::judge::histories::{history, with_queries};
+use ex19_protocol::{Response, Script, Slot, Step, Thread, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference};
 use proptest::{collection::vec, prelude::*};
+
+/// The slot of the current span at the start of a tree. That span is a child of the remote caller.
+const REMOTE_PARENT: Slot = first_slot(0);
+const CHILD: Slot = first_slot(1);
+/// The slot of a local root span, which other children of the remote caller may replace.
+const OTHER_PARENT: Slot = first_slot(2);
 
 /// R10: a new context is sampled and has an empty `trace_state`, and so has that of a root span.
 pub fn new_contexts_are_sampled(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script =
-        (trace(), span()).prop_map(|(trace, span)| vec![context(trace, span), decisions(vec![Operation::Open(0)])]);
-    property.cases(16).forall(script, matches_reference)
+    let root = main_slot(0);
+    let ids = (trace_id(), span_id());
+    let scripts = ids.prop_map(move |(trace, span)| vec![new_context(trace, span), open(root), inherited(root)]);
+    property.cases(16).forall(scripts, matches_reference)
 }
 
 /// R10: a span of `start_with_context` passes on the flags and the `trace_state` of that context.
 pub fn span_inherits_flags_and_trace_state_from_its_context(property: &mut PropertyRunner<Script>) -> Verdict {
-    let operation = prop_oneof![
-        2 => (slot(), flags()).prop_map(|(s, flags)| Operation::Receive(s, flags)),
-        1 => slot().prop_map(Operation::Start),
+    let creation = prop_oneof![
+        2 => (slots_on(Thread::Main), flags()).prop_map(|(slot, flags)| receive(0, slot, flags)),
+        1 => slots_on(Thread::Main).prop_map(|slot| start(0, slot)),
     ];
-    let script = vec(operation, 1..5).prop_map(|operations| vec![decisions(operations)]);
-    property.cases(32).forall(script, matches_reference)
+    let scripts = vec(creation, 1..5).prop_map(with_contexts);
+    property.cases(32).forall(scripts, matches_reference)
 }
 
-/// Generates local and remote parents with children of every kind.
+/// Returns `script` with a query for the context of each new span. At the end, the context of each
+/// slot is queried again, because later spans must not have changed it.
+fn with_contexts(script: Vec<Step>) -> Vec<Step> {
+    let mut queried = with_queries(script, inherited);
+
+    let mut repeated = Vec::new();
+    for step in &queried {
+        if matches!(step, Step::inherited { .. }) && !repeated.contains(step) {
+            repeated.push(step.clone());
+        }
+    }
+
+    queried.extend(repeated);
+    queried
+}
+
+/// Generates a local and a remote parent, and descendants of every kind. In some scripts, the
+/// remote parent then ends and gets one more child.
 fn span_trees() -> impl Strategy<Value = Vec<Step>> {
-    let child = prop_oneof![
-        Just(Operation::Open(1)),
-        Just(Operation::Start(1)),
-        Just(Operation::Under(1, 0)),
-        Just(Operation::Enter(1)),
-        Just(Operation::Under(1, 2)),
-        Just(Operation::New(1)),
-        flags().prop_map(|flags| Operation::Receive(2, flags)),
+    let action = prop_oneof![
+        Just(vec![open(CHILD)]),
+        Just(vec![start(0, CHILD)]),
+        Just(vec![open_under(CHILD, REMOTE_PARENT)]),
+        Just(vec![open_under(CHILD, OTHER_PARENT)]),
+        Just(vec![open_under(CHILD, CHILD)]),
+        Just(vec![new_span(CHILD)]),
+        Just(vec![leave(CHILD), enter(CHILD)]),
+        flags().prop_map(|flags| vec![receive(0, OTHER_PARENT, flags)]),
     ];
-    (flags(), vec(child, 1..9)).prop_map(|(flags, children)| {
-        let parents = vec![Operation::Open(2), Operation::Receive(0, flags), Operation::Enter(0)];
-        vec![decisions([parents, children].concat())]
+
+    (flags(), history(action, 1..9), any::<bool>()).prop_map(|(flags, descendants, parent_ends)| {
+        let mut script = vec![
+            open(OTHER_PARENT),
+            receive(0, REMOTE_PARENT, flags),
+            enter(REMOTE_PARENT),
+        ];
+        script.extend(descendants);
+
+        if parent_ends {
+            script.extend([leave(CHILD), leave(REMOTE_PARENT), end(REMOTE_PARENT)]);
+            script.push(open_under(CHILD, REMOTE_PARENT));
+        }
+        with_contexts(script)
     })
 }
 
@@ -46,30 +83,19 @@ pub fn child_span_inherits_flags_and_trace_state(property: &mut PropertyRunner<S
 
 /// R10: `from_span` returns the span's own IDs and the sampling decision of its trace.
 pub fn from_span_returns_its_ids_and_sampling_decision(property: &mut PropertyRunner<Script>) -> Verdict {
-    let ended_parents = FLAGS.map(|flags| {
-        let operations = vec![Operation::Receive(0, flags), Operation::End(0), Operation::Under(1, 0)];
-        vec![decisions(operations)]
-    });
-    property
-        .cases(48)
-        .forall(span_trees(), check_ids_and_sampling)
-        .and_then(|| property.every(ended_parents, check_ids_and_sampling))
+    property.cases(64).forall(span_trees(), has_own_ids_and_right_decision)
 }
 
-fn check_ids_and_sampling(case: &Case<'_, Script>) -> Result<(), Violation> {
+/// Checks that each context has the IDs of its span, and the sampling decision of the reference.
+fn has_own_ids_and_right_decision(case: &Case<'_, Script>) -> Result<(), Violation> {
     for ((at, _, actual), expected) in case.steps().zip(case.expected()) {
-        let (Response::decisions(actual), Response::decisions(expected)) = (actual, expected) else {
+        let (Response::inherited(Some(actual)), Response::inherited(Some(expected))) = (actual, expected) else {
             continue;
         };
-        for (number, (actual, expected)) in (1..).zip(actual.iter().zip(expected)) {
-            if !actual.has_own_ids || actual.sampled != expected.sampled {
-                let expected = format!(
-                    "for span number {number}, its own IDs and sampled: {}",
-                    expected.sampled
-                );
-                return Err(Violation::new(at, expected, format!("{actual:?}")));
-            }
-        }
+
+        let is_right = actual.has_own_ids && actual.sampled == expected.sampled;
+        let expected = format!("the span's own IDs, and sampled: {}", expected.sampled);
+        ensure!(is_right, Violation::new(at, expected, format!("{actual:?}")));
     }
     Ok(())
 }

@@ -1,36 +1,71 @@
-//! Checks of the format and the randomness of IDs.
+//! Checks of the format and the randomness of IDs. No message quotes an ID, because IDs differ from
+//! run to run.
 
 use ex19_protocol::{Response, Script, steps::*};
 use judge::randomness::{SAMPLE, balanced_bits};
-use judge::{Case, PropertyRunner, Verdict, Violation};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
 use runner::schedule::Schedule;
 use std::collections::BTreeSet;
 
 /// More IDs than a pool of 4,096 holds.
 const PAST_A_POOL: u16 = 4200;
 
-type Mismatch = (String, &'static str);
+const TRACE_DIGITS: usize = 32;
+const SPAN_DIGITS: usize = 16;
+const BITS_PER_DIGIT: usize = 4;
 
-/// Checks samples of trace and span IDs. The predicate gets the number of digits and returns the
-/// expected and actual outcome.
-fn check_samples(
-    property: &mut PropertyRunner<Script>,
-    predicate: fn(&[String], usize) -> Result<(), Mismatch>,
-) -> Verdict {
-    let each = SAMPLE / 4;
-    let scripts = vec![
-        vec![trace_ids(4, each)],
-        vec![span_ids(4, each)],
+/// The IDs that one step generated.
+struct Sample<'a> {
+    /// The index of the step.
+    at: usize,
+    ids: &'a [String],
+    /// The number of hexadecimal digits that each ID must have.
+    digits: usize,
+}
+
+impl Sample<'_> {
+    /// Returns the IDs as numbers. Malformed IDs are omitted, as the format has its own check.
+    fn numbers(&self) -> Vec<u128> {
+        let parse = |id: &String| u128::from_str_radix(id, 16).ok();
+        self.ids.iter().filter_map(parse).collect()
+    }
+
+    /// Returns how many bits are 1 in about half of the IDs, or `None` if the sample does not have
+    /// the size for which that test is made.
+    fn random_bits(&self) -> Option<usize> {
+        let numbers = self.numbers();
+        let has_right_size = numbers.len() == usize::from(SAMPLE);
+        has_right_size.then(|| balanced_bits(&numbers, self.digits * BITS_PER_DIGIT))
+    }
+
+    /// Checks that no ID is repeated.
+    fn check_distinct(&self) -> Result<(), Violation> {
+        let distinct = BTreeSet::from_iter(self.ids);
+        let violation = Violation::new(self.at, "distinct IDs", "an ID is repeated");
+        ensure!(distinct.len() == self.ids.len(), violation);
+        Ok(())
+    }
+}
+
+/// Applies `check` to samples of trace IDs and of span IDs.
+fn check_samples(property: &mut PropertyRunner<Script>, check: fn(&Sample<'_>) -> Result<(), Violation>) -> Verdict {
+    const THREADS: u8 = 4;
+
+    let per_thread = SAMPLE / u16::from(THREADS);
+    let scripts = [
+        vec![trace_ids(THREADS, per_thread)],
+        vec![span_ids(THREADS, per_thread)],
         vec![span_ids(1, PAST_A_POOL)],
     ];
+
     property.every(scripts, |case: &Case<'_, Script>| {
-        for (at, _, seen) in case.steps() {
-            let result = match seen {
-                Response::trace_ids(ids) => predicate(ids, 32),
-                Response::span_ids(ids) => predicate(ids, 16),
+        for (at, _, response) in case.steps() {
+            let (ids, digits) = match response {
+                Response::trace_ids(ids) => (ids, TRACE_DIGITS),
+                Response::span_ids(ids) => (ids, SPAN_DIGITS),
                 _ => continue,
             };
-            result.map_err(|(expected, actual)| Violation::new(at, expected, actual))?;
+            check(&Sample { at, ids, digits })?;
         }
         Ok(())
     })
@@ -38,85 +73,87 @@ fn check_samples(
 
 /// R1: identifiers are 32 and 16 hexadecimal digits in lower case, and never zero.
 pub fn ids_are_hexadecimal(property: &mut PropertyRunner<Script>) -> Verdict {
-    check_samples(property, |ids, digits| {
-        let is_digit = |byte| matches!(byte, b'0'..=b'9' | b'a'..=b'f');
-        let is_id =
-            |id: &&String| id.len() == digits && id.bytes().all(is_digit) && id.bytes().any(|digit| digit != b'0');
-        match ids.iter().find(|id| !is_id(id)) {
-            Some(id) => Err((
-                format!("{digits} lower-case hexadecimal digits, not all zero"),
-                if id.len() == digits {
-                    "another character, or only zeros"
-                } else {
-                    "another length"
-                },
-            )),
-            None => Ok(()),
-        }
-    })
+    check_samples(property, has_valid_format)
+}
+
+fn has_valid_format(sample: &Sample<'_>) -> Result<(), Violation> {
+    let expected = format!("{} lower-case hexadecimal digits, not all zero", sample.digits);
+    let violation = |actual: &str| Violation::new(sample.at, &expected, actual);
+
+    for id in sample.ids {
+        ensure!(id.len() == sample.digits, violation("another length"));
+
+        let is_hexadecimal = id.bytes().all(|byte| matches!(byte, b'0'..=b'9' | b'a'..=b'f'));
+        let is_zero = id.bytes().all(|digit| digit == b'0');
+        ensure!(
+            is_hexadecimal && !is_zero,
+            violation("another character, or only zeros")
+        );
+    }
+    Ok(())
 }
 
 /// R1: IDs are uniformly random and do not repeat, even across threads.
 pub fn ids_are_drawn_at_random(property: &mut PropertyRunner<Script>) -> Verdict {
-    check_samples(property, |ids, digits| {
-        // The format has its own check.
-        let numbers: Vec<u128> = ids.iter().filter_map(|id| u128::from_str_radix(id, 16).ok()).collect();
-        // A shrunk sample is too small to test.
-        let bits = if numbers.len() == usize::from(SAMPLE) {
-            digits * 4
-        } else {
-            0
-        };
-        if balanced_bits(&numbers, bits) < bits {
-            return Err((
-                "each bit is 1 in about half of the IDs".into(),
-                "a bit has the same value in over 75 % of them",
-            ));
-        }
-        if numbers
-            .iter()
-            .any(|id| digits == 32 && ((id >> 64) as u64).abs_diff(*id as u64) < 256)
-        {
-            return Err((
-                "128 independent bits".into(),
-                "the two halves of a trace ID are equal or nearly so",
-            ));
-        }
-        check_distinct(ids)
-    })
+    check_samples(property, is_uniformly_random)
 }
 
-fn check_distinct(ids: &[String]) -> Result<(), Mismatch> {
-    if BTreeSet::from_iter(ids).len() < ids.len() {
-        return Err(("distinct IDs".into(), "an ID is repeated"));
+/// Checks that all bits vary, that the halves of a trace ID are independent, and that no ID
+/// repeats.
+fn is_uniformly_random(sample: &Sample<'_>) -> Result<(), Violation> {
+    let all_bits = sample.digits * BITS_PER_DIGIT;
+    if sample.random_bits().is_some_and(|bits| bits < all_bits) {
+        let expected = "each bit is 1 in about half of the IDs";
+        let actual = "a bit has the same value in over 75 % of them";
+        return Err(Violation::new(sample.at, expected, actual));
     }
-    Ok(())
+
+    if sample.digits == TRACE_DIGITS && sample.numbers().into_iter().any(has_similar_halves) {
+        let actual = "the two halves of a trace ID are equal or nearly so";
+        return Err(Violation::new(sample.at, "128 independent bits", actual));
+    }
+
+    sample.check_distinct()
+}
+
+/// Returns whether the two halves of a trace ID are as close as two readings of a counter.
+fn has_similar_halves(id: u128) -> bool {
+    const MIN_DISTANCE: u64 = 256;
+
+    let high = (id >> 64) as u64;
+    let low = id as u64;
+    high.abs_diff(low) < MIN_DISTANCE
 }
 
 /// R1: IDs do not repeat, even across threads, and have enough random bits that two services do not
 /// draw the same ones.
 pub fn ids_do_not_collide(property: &mut PropertyRunner<Script>) -> Verdict {
-    check_samples(property, |ids, digits| {
-        let numbers: Vec<u128> = ids.iter().filter_map(|id| u128::from_str_radix(id, 16).ok()).collect();
-        if numbers.len() == usize::from(SAMPLE) && balanced_bits(&numbers, digits * 4) < 32 {
-            return Err((
-                "at least 32 bits vary at random".into(),
-                "fewer do, as with a counter or a clock",
-            ));
+    let race = vec![race_ids(Schedule::default())];
+    check_samples(property, is_unlikely_to_collide).and_then(|| property.races(vec![race], threads_get_distinct_ids))
+}
+
+/// Checks that enough bits vary, and that no ID repeats.
+fn is_unlikely_to_collide(sample: &Sample<'_>) -> Result<(), Violation> {
+    const MIN_RANDOM_BITS: usize = 32;
+
+    if sample.random_bits().is_some_and(|bits| bits < MIN_RANDOM_BITS) {
+        let expected = format!("at least {MIN_RANDOM_BITS} bits vary at random");
+        let actual = "fewer do, as with a counter or a clock";
+        return Err(Violation::new(sample.at, expected, actual));
+    }
+    sample.check_distinct()
+}
+
+fn threads_get_distinct_ids(case: &Case<'_, Script>) -> Result<(), Violation> {
+    for (at, _, response) in case.steps() {
+        if let Response::race_ids(raced) = response {
+            let [first, second] = &raced.results;
+            let are_distinct = first.trace != second.trace && first.span != second.span;
+            ensure!(
+                are_distinct,
+                Violation::new(at, "distinct IDs", "both threads got the same ID")
+            );
         }
-        check_distinct(ids)
-    })
-    .and_then(|| {
-        property.races(vec![vec![race_ids(Schedule::default())]], |case: &Case<'_, Script>| {
-            for (at, _, response) in case.steps() {
-                if let Response::race_ids(raced) = response
-                    && let [a, b] = &raced.results
-                    && (a.0 == b.0 || a.1 == b.1)
-                {
-                    return Err(Violation::new(at, "distinct IDs", "both threads got the same ID"));
-                }
-            }
-            Ok(())
-        })
-    })
+    }
+    Ok(())
 }

@@ -1,224 +1,208 @@
-//! Parent selection.
+//! Checks of the trace and the parent that a new span gets.
 
-use crate::judge::{PAST_2048, flags, keeps_all, matches_reference_for, slot, tolerate_second_end};
-use ex19_protocol::Operation::{End, Enter, Leave, New, Open, Receive, Start, Under, Unwind};
-use ex19_protocol::{Operation, Script, Slot, steps::*};
-use judge::{Case, PropertyRunner, Verdict, matches_reference, shrink};
+use crate::judge::generators::{SAMPLED, UNSAMPLED, first_slot, flags, slots_on};
+use crate::judge::histories::{any_action, history, nested, with_queries};
+use crate::judge::{PAST_2048, compare, compare_unshrunk, keeps_all, naming, tolerate_second_end};
+use ex19_protocol::{Response, Script, Slot, Step, Thread, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
 
-/// Generates operations that create spans with `making`, and enter and exit them in stack order.
-fn nested(making: impl Strategy<Value = Operation>) -> impl Strategy<Value = Vec<Operation>> {
-    let operation = prop_oneof![
-        4 => making.prop_map(Some),
-        3 => slot().prop_map(|s| Some(Enter(s))),
-        2 => Just(None),
-    ];
-    vec(operation, 2..16).prop_map(|operations| {
-        let mut entered: Vec<Slot> = Vec::new();
-        let mut made = [false; 3];
-        let mut nested = Vec::new();
-        for operation in operations {
-            match operation {
-                // Skips spans that are already entered, or not yet created.
-                Some(Enter(s)) if entered.contains(&s) || !made[usize::from(s)] => {}
-                Some(operation) => {
-                    match operation {
-                        Enter(s) => entered.push(s),
-                        Open(s) | Start(s) => made[usize::from(s)] = true,
-                        _ => {}
-                    }
-                    nested.push(operation);
-                }
-                None => nested.extend(entered.pop().map(Leave)),
-            }
-        }
-        nested
-    })
+const S0: Slot = first_slot(0);
+const S1: Slot = first_slot(1);
+const S2: Slot = first_slot(2);
+const S3: Slot = first_slot(3);
+/// The slot of spans that are created only to show which span is current.
+const PROBE: Slot = first_slot(9);
+
+/// Returns `script` with a query for the trace and the parent of each new span.
+fn with_lineages(script: Vec<Step>) -> Vec<Step> {
+    with_queries(script, lineage)
 }
 
 /// R4, R3: `info_span!` makes a child of the current span, or a root span if there is none.
 pub fn info_span_is_a_child_of_the_current_span(property: &mut PropertyRunner<Script>) -> Verdict {
-    let rule = "R3: the parent is the last entered span whose guard is still alive.";
-    let has_right_parents = matches_reference_for(rule);
-    let keeps_all_entered =
-        |case: &Case<'_, Script>| keeps_all(PAST_2048.into())(case).map_err(|violation| violation.rule(rule));
+    const RULE: &str = "R3: the parent is the last entered span whose guard is still alive.";
+    let has_right_parents = naming(RULE, matches_reference);
 
-    let operations = nested(slot().prop_map(Open));
+    let generated = nested(slots_on(Thread::First).prop_map(open)).prop_map(with_lineages);
+    let end_or_panic_changes_the_current_span = with_lineages(vec![
+        open(S0),
+        enter(S0),
+        open(S1),
+        end(S1),
+        new_span(S2),
+        open(S1),
+        enter(S1),
+        unwind(S1),
+        open(S2),
+        leave(S0),
+        open(S2),
+    ]);
+    let short = shrink::by_steps([end_or_panic_changes_the_current_span]);
+
     property
         .cases(64)
-        .forall(
-            operations.prop_map(|operations| vec![lineages(operations)]),
-            &has_right_parents,
-        )
-        .and_then(|| {
-            let script = vec![lineages(vec![
-                Open(0),
-                Enter(0),
-                Open(1),
-                End(1),
-                New(2),
-                Open(1),
-                Enter(1),
-                Unwind(1),
-                Open(2),
-                Leave(0),
-                Open(2),
-            ])];
-            property.every(shrink::by_steps([script]), &has_right_parents)
-        })
-        .and_then(|| {
-            let script = [lineages(
-                (0..=255)
-                    .flat_map(|s| [Open(s), Enter(s)])
-                    .chain((0..=255).rev().flat_map(|s| [Leave(s), Open(s)]))
-                    .collect(),
-            )];
-            property.every(shrink::never([&script]), &has_right_parents)
-        })
-        .and_then(|| property.burst(&[count_nested(PAST_2048)], keeps_all_entered))
+        .forall(generated, &has_right_parents)
+        .and_then(|| property.every(short, &has_right_parents))
+        .and_then(|| property.every(shrink::never([depth_overflows_a_byte()]), &has_right_parents))
+        .and_then(|| property.burst(&[count_nested(PAST_2048)], naming(RULE, keeps_all(PAST_2048.into()))))
 }
 
-/// R3: dropping a guard removes only its own span from the entered spans, in any order.
+/// Returns a script that nests 256 spans, and creates a span after leaving each of them.
+fn depth_overflows_a_byte() -> Vec<Step> {
+    let slots = (0..256).map(first_slot);
+
+    let mut script = Vec::new();
+    for slot in slots.clone() {
+        script.extend([open(slot), enter(slot)]);
+    }
+    for slot in slots.rev() {
+        script.extend([leave(slot), open(slot)]);
+    }
+    with_lineages(script)
+}
+
+/// R3: dropping a guard removes only its own span from the entered spans of its own thread, in any
+/// order.
 pub fn guards_may_be_dropped_in_any_order(property: &mut PropertyRunner<Script>) -> Verdict {
-    let orders = [[0, 1, 2], [0, 2, 1], [1, 0, 2], [1, 2, 0], [2, 0, 1], [2, 1, 0]];
-    let scripts = orders.map(|order| {
-        // Enters three spans. After each dropped guard, the parent of a new span shows which is
-        // current.
-        let mut operations: Vec<Operation> = (0..3).flat_map(|s| [Open(s), Enter(s)]).collect();
-        operations.extend(order.into_iter().flat_map(|s| [Leave(s), Open(3)]));
-        vec![lineages(operations)]
+    let reordered_guards = history(replace_guard(), 6..14).prop_map(with_lineages);
+    let on_one_thread = history(any_action(Thread::First), 4..30).prop_map(with_lineages);
+    let on_either_thread = prop_oneof![any_action(Thread::First), any_action(Thread::Second)];
+    let on_two_threads = history(on_either_thread, 12..36).prop_map(with_lineages);
+
+    let verdict = property.cases(40).forall(reordered_guards, matches_reference);
+    let verdict = verdict.and_then(|| {
+        tolerate_second_end(property, |property| {
+            let verdict = property.cases(48).forall(on_one_thread, matches_reference);
+            verdict.and_then(|| property.cases(24).forall(on_two_threads, matches_reference))
+        })
     });
-    property
-        .every(scripts.to_vec(), matches_reference)
-        .and_then(|| {
-            // Spans are also entered after an out-of-order drop.
-            let round = (0..4_u8, any::<bool>()).prop_map(|(s, enters)| {
-                if enters {
-                    vec![Leave(s), Open(s), Enter(s), Open(9)]
-                } else {
-                    vec![Leave(s), Open(9)]
-                }
-            });
-            property.cases(24).forall(
-                vec(round, 6..14).prop_map(|rounds| vec![lineages(rounds.concat())]),
-                matches_reference,
-            )
-        })
-        .and_then(|| {
-            let operation = prop_oneof![
-                3 => slot().prop_map(Open),
-                2 => slot().prop_map(Start),
-                1 => (slot(), slot()).prop_map(|(s, parent)| Under(s, parent)),
-                1 => (slot(), flags()).prop_map(|(s, flags)| Receive(s, flags)),
-                1 => slot().prop_map(New),
-                5 => slot().prop_map(Enter),
-                2 => slot().prop_map(Leave),
-                1 => slot().prop_map(Unwind),
-                1 => slot().prop_map(End),
-            ];
-            let script = vec(operation, 4..30).prop_map(|operations| vec![lineages(operations)]);
-            tolerate_second_end(property, |property| {
-                property.cases(48).forall(script, matches_reference)
-            })
-        })
-        .and_then(|| {
-            // Overlapping guards: the set of entered spans never becomes empty.
-            let script = [lineages(
-                (0..150)
-                    .flat_map(|_| [Open(0), Enter(0), Leave(1), Open(1), Enter(1), Open(2), Leave(0)])
-                    .collect(),
-            )];
-            property.every(shrink::never([&script]), matches_reference)
-        })
+    verdict.and_then(|| compare_unshrunk(property, stack_that_never_empties_fills_up()))
+}
+
+/// Generates an action that drops the guard of a slot, and may enter a new span in that slot. The
+/// action ends with a span whose parent shows which span is current.
+fn replace_guard() -> impl Strategy<Value = Vec<Step>> {
+    let slots = || (0..4_u16).prop_map(first_slot);
+    prop_oneof![
+        slots().prop_map(|slot| vec![leave(slot), open(slot), enter(slot), open(PROBE)]),
+        slots().prop_map(|slot| vec![leave(slot), open(PROBE)]),
+    ]
+}
+
+/// Returns a long script of overlapping guards, in which some span is always entered.
+fn stack_that_never_empties_fills_up() -> Vec<Step> {
+    const ROUNDS: usize = 150;
+
+    let mut script = vec![open(S1), enter(S1)];
+    for _ in 0..ROUNDS {
+        script.extend([open(S0), enter(S0), leave(S1)]);
+        script.extend([open(S1), enter(S1), open(PROBE), leave(S0)]);
+    }
+    with_lineages(script)
 }
 
 /// R3: a span entered on one thread is not current on another.
 pub fn each_thread_has_its_own_current_span(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.every([vec![elsewhere()]], matches_reference)
+    let elsewhere = Slot {
+        thread: Thread::Second,
+        number: 0,
+    };
+    let current_span_is_global = vec![open(S0), enter(S0), open(elsewhere), lineage(elsewhere)];
+    property.every(shrink::by_steps([current_span_is_global]), has_no_parent)
 }
 
-/// Generates two root spans, enters one of them, and then creates spans with `making`.
-fn with_current_span(making: impl Strategy<Value = Operation>) -> impl Strategy<Value = Vec<Operation>> {
-    (0..2_u8, vec(making, 1..6)).prop_map(|(current, made)| {
-        let roots = vec![Open(0), Open(1), Enter(current)];
-        [roots, made].concat()
+/// Checks that each span whose lineage the script asks for is a root.
+fn has_no_parent(case: &Case<'_, Script>) -> Result<(), Violation> {
+    for (at, _, response) in case.steps() {
+        if let Response::lineage(Some(lineage)) = response {
+            let violation = Violation::new(at, "no parent", format!("{lineage:?}"));
+            ensure!(lineage.parent.is_none(), violation);
+        }
+    }
+    Ok(())
+}
+
+/// Generates scripts that open two root spans, enter one of them, and then create spans with
+/// `creation`.
+fn beside_a_current_span(creation: impl Strategy<Value = Step>) -> impl Strategy<Value = Vec<Step>> {
+    let current = prop_oneof![Just(S0), Just(S1)];
+    (current, vec(creation, 1..6)).prop_map(|(current, creations)| {
+        let roots = vec![open(S0), open(S1), enter(current)];
+        with_lineages([roots, creations].concat())
     })
 }
 
 /// R4: `info_span!` with an explicit parent creates a child of that parent, whatever the current
 /// span is.
 pub fn explicit_parent_overrides_the_current_span(property: &mut PropertyRunner<Script>) -> Verdict {
-    let operations = with_current_span((2..4_u8, 0..4_u8).prop_map(|(s, of)| Under(s, of)));
+    let child = prop_oneof![Just(S2), Just(S3)];
+    let parent = (0..4_u16).prop_map(first_slot);
+    let creation = (child, parent).prop_map(|(child, parent)| open_under(child, parent));
+
+    let ended_parent_is_ignored = with_lineages(vec![
+        open(S0),
+        open(S1),
+        enter(S1),
+        open_under(S2, S0),
+        end(S0),
+        open_under(S2, S0),
+        open_under(S3, S2),
+    ]);
+
     property
         .cases(48)
-        .forall(
-            operations.prop_map(|operations| vec![lineages(operations)]),
-            matches_reference,
-        )
-        .and_then(|| {
-            let script = vec![lineages(vec![
-                Open(0),
-                Open(1),
-                Enter(1),
-                Under(2, 0),
-                End(0),
-                Under(2, 0),
-                Under(3, 2),
-            ])];
-            property.every(shrink::by_steps([script]), matches_reference)
-        })
+        .forall(beside_a_current_span(creation), matches_reference)
+        .and_then(|| compare(property, ended_parent_is_ignored))
 }
 
 /// R4, R15: `info_span!` works where nothing else of the crate is imported.
 pub fn info_span_needs_no_other_import(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.every([vec![unimported()]], matches_reference)
+    compare(property, vec![open_without_imports()])
 }
 
 /// R7: `start` creates a child of the current span, however that was created, or a root span if
 /// there is none.
 pub fn tracer_starts_a_child_of_the_current_span(property: &mut PropertyRunner<Script>) -> Verdict {
-    let making = prop_oneof![1 => slot().prop_map(Open), 2 => slot().prop_map(Start)];
-    let operations = nested(making);
+    let creation = prop_oneof![
+        1 => slots_on(Thread::First).prop_map(open),
+        2 => slots_on(Thread::First).prop_map(|slot| start(0, slot)),
+    ];
+
+    let unsampled_current_span_is_ignored = with_lineages(vec![
+        start(0, S0),
+        enter(S0),
+        start(0, S1),
+        receive(0, S2, UNSAMPLED),
+        enter(S2),
+        start(0, S3),
+        open(S3),
+        leave(S2),
+        start(0, S3),
+    ]);
+
     property
         .cases(64)
-        .forall(
-            operations.prop_map(|operations| vec![lineages(operations)]),
-            matches_reference,
-        )
-        .and_then(|| {
-            let script = vec![lineages(vec![
-                Start(0),
-                Enter(0),
-                Start(1),
-                Receive(2, 0),
-                Enter(2),
-                Start(3),
-                Open(3),
-                Leave(2),
-                Start(3),
-            ])];
-            property.every(shrink::by_steps([script]), matches_reference)
-        })
+        .forall(nested(creation).prop_map(with_lineages), matches_reference)
+        .and_then(|| compare(property, unsampled_current_span_is_ignored))
 }
 
 /// R7: `start_with_context` creates a child of the span in the context, whatever the current span
 /// is.
 pub fn start_with_context_overrides_the_current_span(property: &mut PropertyRunner<Script>) -> Verdict {
-    let operations = with_current_span((2..4_u8, flags()).prop_map(|(s, flags)| Receive(s, flags)));
+    let child = prop_oneof![Just(S2), Just(S3)];
+    let creation = (child, flags()).prop_map(|(child, flags)| receive(0, child, flags));
+
+    let current_span_of_the_same_trace_wins = with_lineages(vec![
+        receive(0, S0, SAMPLED),
+        enter(S0),
+        receive(0, S1, SAMPLED),
+        leave(S0),
+        start(0, S2),
+    ]);
+
     property
         .cases(24)
-        .forall(
-            operations.prop_map(|operations| vec![lineages(operations)]),
-            matches_reference,
-        )
-        .and_then(|| {
-            let script = vec![lineages(vec![
-                Receive(0, 1),
-                Enter(0),
-                Receive(1, 1),
-                Leave(0),
-                Start(2),
-            ])];
-            property.every(shrink::by_steps([script]), matches_reference)
-        })
+        .forall(beside_a_current_span(creation), matches_reference)
+        .and_then(|| compare(property, current_span_of_the_same_trace_wins))
 }

@@ -1,95 +1,152 @@
-//! Span contents, and the root of a trace.
+//! Checks of span contents, and of the root of a trace.
 
-use crate::judge::{PAST_1024, long_text, one_of, slot, span, trace};
-use ex19_protocol::{KEYS, Response, Script, Slot, Status, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink};
+use crate::judge::generators::{SLOTS, long_text, main_slot, one_of, slots_on, span_id, status, trace_id};
+use crate::judge::{PAST_1024, compare_unshrunk};
+use ex19_protocol::{CALLER_TRACE, KEYS, Response, Script, Slot, Status, Step, Thread, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
 use std::collections::BTreeMap;
 
-/// Generates a span in each slot, followed by `steps`.
-fn after_making(steps: impl Strategy<Value = Step>) -> impl Strategy<Value = Vec<Step>> {
-    vec(steps, 1..12).prop_map(|steps| [(0..3).map(make).collect(), steps].concat())
+/// The slot of the span in fixed scripts.
+const SPAN: Slot = main_slot(0);
+
+fn slots() -> impl Strategy<Value = Slot> {
+    slots_on(Thread::Main)
+}
+
+/// Generates scripts that create a span in each slot, and then take some generated steps.
+fn on_new_spans(step: impl Strategy<Value = Step>) -> impl Strategy<Value = Vec<Step>> {
+    vec(step, 1..12).prop_map(|steps| {
+        let creations = (0..SLOTS).map(main_slot).map(new_span).collect();
+        [creations, steps].concat()
+    })
 }
 
 /// R2: `Span::new` keeps name, trace and parent.
 pub fn new_span_keeps_its_name_trace_and_parent(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = ("[a-z ]{0,8}", trace(), prop::option::of(span()))
-        .prop_map(|(name, trace, parent)| vec![given(name, trace, parent)]);
-    property.cases(32).forall(scripts, matches_reference).and_then(|| {
-        let script = [given(long_text(), "a".repeat(32), None)];
-        property.every(shrink::never([&script]), matches_reference)
-    })
+    let arguments = ("[a-z ]{0,8}", trace_id(), prop::option::of(span_id()));
+    let generated = arguments.prop_map(|(name, trace, parent)| vec![origin_of_new_span(name, trace, parent)]);
+    let long_name_is_changed = vec![origin_of_new_span(long_text(), CALLER_TRACE.into(), None)];
+
+    property
+        .cases(32)
+        .forall(generated, matches_reference)
+        .and_then(|| compare_unshrunk(property, long_name_is_changed))
 }
 
 /// R2: a span keeps the last value of each of its attributes.
 pub fn attributes_keep_the_last_value(property: &mut PropertyRunner<Script>) -> Verdict {
+    let attribute = (slots(), one_of(&KEYS), "[a-z]{0,2}");
     let step = prop_oneof![
-        2 => (slot(), one_of(&KEYS), "[a-z]{0,2}").prop_map(|(s, key, value)| set_attribute(s, key, value)),
-        1 => slot().prop_map(attributes),
+        2 => attribute.prop_map(|(slot, key, value)| set_attribute(slot, key, value)),
+        1 => slots().prop_map(attributes),
     ];
+
+    let mut attributes_are_limited = vec![new_span(SPAN)];
+    for number in 0..PAST_1024 {
+        attributes_are_limited.push(set_attribute(SPAN, format!("key-{number}"), number.to_string()));
+    }
+    attributes_are_limited.push(set_attribute(SPAN, "key-0".into(), long_text()));
+    attributes_are_limited.extend([end(SPAN), attributes(SPAN)]);
+
     property
         .cases(64)
-        .forall(after_making(step), matches_reference)
-        .and_then(|| {
-            let script = [
-                vec![make(0)],
-                (0..PAST_1024)
-                    .map(|n| set_attribute(0, format!("key-{n}"), n.to_string()))
-                    .collect(),
-                vec![set_attribute(0, "key-0".into(), long_text()), end(0), attributes(0)],
-            ]
-            .concat();
-            property.every(shrink::never([&script]), matches_reference)
-        })
+        .forall(on_new_spans(step), matches_reference)
+        .and_then(|| compare_unshrunk(property, attributes_are_limited))
 }
 
 /// R2: events are kept in order.
 pub fn events_are_kept_in_order(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![
-        2 => (slot(), "[a-c]").prop_map(|(s, event)| add_event(s, event)),
-        1 => slot().prop_map(events),
+        2 => (slots(), "[a-c]").prop_map(|(slot, event)| add_event(slot, event)),
+        1 => slots().prop_map(events),
     ];
+
+    let mut events_are_limited = vec![new_span(SPAN), add_event(SPAN, String::new())];
+    for number in 0..PAST_1024 {
+        events_are_limited.push(add_event(SPAN, number.to_string()));
+    }
+    events_are_limited.extend([add_event(SPAN, long_text()), end(SPAN), events(SPAN)]);
+
     property
         .cases(64)
-        .forall(after_making(step), matches_reference)
-        .and_then(|| {
-            let script = [
-                vec![make(0), add_event(0, String::new())],
-                (0..PAST_1024).map(|n| add_event(0, n.to_string())).collect(),
-                vec![add_event(0, long_text()), end(0), events(0)],
-            ]
-            .concat();
-            property.every(shrink::never([&script]), matches_reference)
-        })
+        .forall(on_new_spans(step), matches_reference)
+        .and_then(|| compare_unshrunk(property, events_are_limited))
 }
 
-/// Allows every status that R2 does. A call that does not raise the status may be ignored.
-fn check_status(case: &Case<'_, Script>) -> Result<(), Violation> {
-    let rank = |status: &Status| match status {
+/// R2: the status is `Unset` at first. `Error` replaces `Unset`, `Ok` replaces both, and only
+/// `set_status` changes it.
+pub fn set_status_records_the_outcome(property: &mut PropertyRunner<Script>) -> Verdict {
+    let step = prop_oneof![
+        (slots(), status()).prop_map(|(slot, status)| set_status(slot, status)),
+        slots().prop_map(status_of),
+    ];
+    let all_pairs = shrink::by_steps(event_or_end_changes_the_status());
+
+    property
+        .cases(48)
+        .forall(on_new_spans(step), has_an_allowed_status)
+        .and_then(|| property.every(all_pairs, has_an_allowed_status))
+}
+
+/// Returns a script for each pair of statuses. The script sets both, and reads the status after an
+/// event and after the end.
+fn event_or_end_changes_the_status() -> Vec<Vec<Step>> {
+    let statuses = [
+        Status::Unset,
+        Status::Ok,
+        Status::Error("a".into()),
+        Status::Error(String::new()),
+    ];
+
+    let mut scripts = Vec::new();
+    for first in &statuses {
+        for second in &statuses {
+            scripts.push(vec![
+                new_span(SPAN),
+                set_status(SPAN, first.clone()),
+                set_status(SPAN, second.clone()),
+                add_event(SPAN, "exception".into()),
+                status_of(SPAN),
+                end(SPAN),
+                status_of(SPAN),
+            ]);
+        }
+    }
+    scripts
+}
+
+/// Returns the rank of a status. A status must replace any status of a lower rank.
+fn rank(status: &Status) -> u8 {
+    match status {
         Status::Unset => 0,
         Status::Error(_) => 1,
         Status::Ok => 2,
-    };
-    let mut allowed = BTreeMap::<Slot, Vec<Status>>::new();
+    }
+}
+
+/// Checks each status that is read against the statuses that the span may have by then. A call of
+/// `set_status` that does not raise the rank may be ignored.
+fn has_an_allowed_status(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let mut allowed_by_slot = BTreeMap::<Slot, Vec<Status>>::new();
+
     for (at, step, response) in case.steps() {
         match (step, response) {
-            (Step::make { s }, _) => drop(allowed.insert(*s, vec![Status::Unset])),
-            (Step::set_status { s, to }, _) => {
-                if let Some(statuses) = allowed.get_mut(s) {
-                    statuses.retain(|kept| kept != to && rank(kept) >= rank(to));
-                    statuses.push(to.clone());
-                }
+            (Step::new_span { slot }, _) => {
+                allowed_by_slot.insert(*slot, vec![Status::Unset]);
             }
-            (Step::status_of { s }, Response::status_of(Some(actual))) => {
-                if let Some(statuses) = allowed.insert(*s, vec![actual.clone()])
-                    && !statuses.contains(actual)
-                {
-                    return Err(Violation::new(
-                        at,
-                        format!("one of {statuses:?}"),
-                        format!("{actual:?}"),
-                    ));
-                }
+            (Step::set_status { slot, status }, _) => {
+                let allowed = allowed_by_slot.entry(*slot).or_default();
+                allowed.retain(|older| older != status && rank(older) >= rank(status));
+                allowed.push(status.clone());
+            }
+            (Step::status_of { slot }, Response::status_of(Some(actual))) => {
+                let allowed = allowed_by_slot.entry(*slot).or_default();
+                let violation = Violation::new(at, format!("one of {allowed:?}"), format!("{actual:?}"));
+                ensure!(allowed.contains(actual), violation);
+
+                // The read has shown which of the allowed statuses the span has.
+                *allowed = vec![actual.clone()];
             }
             _ => {}
         }
@@ -97,57 +154,23 @@ fn check_status(case: &Case<'_, Script>) -> Result<(), Violation> {
     Ok(())
 }
 
-/// R2: the status is `Unset` at first. `Error` replaces `Unset`, `Ok` replaces both, and only
-/// `set_status` changes it.
-pub fn set_status_records_the_outcome(property: &mut PropertyRunner<Script>) -> Verdict {
-    let status = prop_oneof![
-        Just(Status::Unset),
-        Just(Status::Ok),
-        "[a-z]{0,3}".prop_map(Status::Error)
-    ];
-    let step = prop_oneof![
-        1 => (slot(), status).prop_map(|(s, status)| set_status(s, status)),
-        1 => slot().prop_map(status_of),
-    ];
-    property
-        .cases(48)
-        .forall(after_making(step), check_status)
-        .and_then(|| {
-            let all = [
-                Status::Unset,
-                Status::Ok,
-                Status::Error("a".into()),
-                Status::Error(String::new()),
-            ];
-            let script = |first: &Status, last: &Status| {
-                vec![
-                    make(0),
-                    set_status(0, first.clone()),
-                    set_status(0, last.clone()),
-                    add_event(0, "exception".into()),
-                    status_of(0),
-                    end(0),
-                    status_of(0),
-                ]
-            };
-            property.every(
-                all.iter()
-                    .flat_map(|first| all.iter().map(move |last| script(first, last))),
-                check_status,
-            )
-        })
-}
-
 /// R2: start, events and end have the times at which they happen, and only the first end counts.
 pub fn span_records_start_event_and_end_times(property: &mut PropertyRunner<Script>) -> Verdict {
-    let step = prop_oneof![slot().prop_map(end), slot().prop_map(is_timed), Just(times())];
-    property.cases(32).forall(after_making(step), matches_reference)
+    let step = prop_oneof![slots().prop_map(end), slots().prop_map(has_duration), Just(times())];
+    property.cases(32).forall(on_new_spans(step), matches_reference)
 }
 
 /// R5: `root_span` returns the span without a parent, at any position in the trace, or `None` if
 /// there is none.
 pub fn root_span_is_the_span_without_a_parent(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = (0..5_u8)
-        .flat_map(|spans| (0..=spans).map(move |orphan| vec![root(spans, (orphan < spans).then_some(orphan))]));
+    const MAX_SPANS: u8 = 4;
+
+    let mut scripts = Vec::new();
+    for spans in 0..=MAX_SPANS {
+        for orphan in 0..spans {
+            scripts.push(vec![root(spans, Some(orphan))]);
+        }
+        scripts.push(vec![root(spans, None)]);
+    }
     property.every(scripts, matches_reference)
 }

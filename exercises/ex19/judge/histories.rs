@@ -1,0 +1,148 @@
+//! Generates histories in which spans are created, entered, left and ended.
+//!
+//! An *action* is a few steps that belong together, such as leaving a span and then ending it.
+
+use crate::judge::generators::{SLOTS, flags, one_of, slots_on};
+use ex19_protocol::{KEYS, Slot, Step, Thread, steps::*};
+use proptest::{collection::vec, prelude::*, sample::select};
+use std::ops::Range;
+
+/// Generates a number of actions in the range `length`, and joins their steps.
+pub fn history(action: impl Strategy<Value = Vec<Step>>, length: Range<usize>) -> impl Strategy<Value = Vec<Step>> {
+    vec(action, length).prop_map(|actions| actions.concat())
+}
+
+/// Returns the slot in which `step` creates a span, if the step does so.
+fn created_slot(step: &Step) -> Option<Slot> {
+    match step {
+        Step::new_span { slot }
+        | Step::open { slot }
+        | Step::open_under { slot, .. }
+        | Step::start { slot, .. }
+        | Step::receive { slot, .. } => Some(*slot),
+        _ => None,
+    }
+}
+
+/// Returns `script` with a `query` about each new span, just after its creation.
+pub fn with_queries(script: Vec<Step>, query: fn(Slot) -> Step) -> Vec<Step> {
+    let mut queried = Vec::new();
+    for step in script {
+        let created = created_slot(&step);
+        queried.push(step);
+        queried.extend(created.map(query));
+    }
+    queried
+}
+
+/// Returns the steps that end the span in `slot`, whether or not the slot has a guard.
+pub fn leave_and_end(slot: Slot) -> Vec<Step> {
+    vec![leave(slot), end(slot)]
+}
+
+/// Returns the steps that make the span in `slot` the only entered span of its thread.
+pub fn switch_to(slot: Slot) -> Vec<Step> {
+    let mut steps = Vec::new();
+    for number in 0..SLOTS {
+        steps.push(leave(Slot { number, ..slot }));
+    }
+    steps.push(enter(slot));
+    steps
+}
+
+/// An action in a history whose guards are dropped in reverse order of their creation.
+#[derive(Debug, Clone)]
+enum NestedAction {
+    Create(Step),
+    Enter(Slot),
+    LeaveInnermost,
+}
+
+/// Generates histories that create spans with `creation`, and enter and leave them in stack order.
+pub fn nested(creation: impl Strategy<Value = Step>) -> impl Strategy<Value = Vec<Step>> {
+    let action = prop_oneof![
+        4 => creation.prop_map(NestedAction::Create),
+        3 => slots_on(Thread::First).prop_map(NestedAction::Enter),
+        2 => Just(NestedAction::LeaveInnermost),
+    ];
+    vec(action, 2..16).prop_map(nested_steps)
+}
+
+/// Returns the steps of `actions`. Enters no slot that is empty or already entered.
+fn nested_steps(actions: Vec<NestedAction>) -> Vec<Step> {
+    let mut created = Vec::new();
+    let mut entered = Vec::new();
+
+    let mut script = Vec::new();
+    for action in actions {
+        match action {
+            NestedAction::Create(step) => {
+                created.extend(created_slot(&step));
+                script.push(step);
+            }
+            NestedAction::Enter(slot) => {
+                if created.contains(&slot) && !entered.contains(&slot) {
+                    entered.push(slot);
+                    script.push(enter(slot));
+                }
+            }
+            NestedAction::LeaveInnermost => script.extend(entered.pop().map(leave)),
+        }
+    }
+    script
+}
+
+/// Generates a step that creates a span on `thread` in any of the five ways.
+fn any_creation(thread: Thread) -> impl Strategy<Value = Step> {
+    let slots = || slots_on(thread);
+    prop_oneof![
+        3 => slots().prop_map(open),
+        2 => (0..2_u8, slots()).prop_map(|(provider, slot)| start(provider, slot)),
+        2 => (slots(), slots()).prop_map(|(slot, parent)| open_under(slot, parent)),
+        2 => (slots(), flags()).prop_map(|(slot, flags)| receive(0, slot, flags)),
+        1 => slots().prop_map(new_span),
+    ]
+}
+
+/// Generates any action on the spans and guards of `thread`. Guards are dropped in any order.
+pub fn any_action(thread: Thread) -> impl Strategy<Value = Vec<Step>> {
+    let slots = || slots_on(thread);
+    prop_oneof![
+        8 => any_creation(thread).prop_map(|step| vec![step]),
+        5 => slots().prop_map(|slot| vec![leave(slot), enter(slot)]),
+        2 => slots().prop_map(|slot| vec![leave(slot)]),
+        1 => slots().prop_map(|slot| vec![unwind(slot)]),
+        1 => slots().prop_map(leave_and_end),
+    ]
+}
+
+/// Generates an action on the sampled spans of `thread`, which come from two providers. Some spans
+/// end twice, and some never.
+///
+/// No span gets an explicit parent, because the driver passes a copy of the parent, and the export
+/// of a copy is unspecified.
+fn export_action(thread: Thread) -> impl Strategy<Value = Vec<Step>> {
+    let slots = || slots_on(thread);
+    let provider = || select(&[0, 0, 0, 1]);
+    let attribute = (slots(), one_of(&KEYS), "[a-z]{0,2}");
+
+    prop_oneof![
+        4 => (provider(), slots()).prop_map(|(provider, slot)| vec![start(provider, slot)]),
+        2 => (provider(), slots()).prop_map(|(provider, slot)| vec![start(provider, slot), enter(slot)]),
+        2 => (provider(), slots()).prop_map(|(provider, slot)| vec![start(provider, slot), end(slot)]),
+        1 => slots().prop_map(|slot| vec![open(slot), enter(slot)]),
+        1 => slots().prop_map(|slot| vec![leave(slot)]),
+        3 => attribute.prop_map(|(slot, key, value)| vec![set_attribute(slot, key, value)]),
+        6 => slots().prop_map(leave_and_end),
+        2 => provider().prop_map(|provider| vec![exported(provider)]),
+    ]
+}
+
+/// Generates a history of sampled spans on two threads, with attributes, nesting and flushes.
+pub fn export_history() -> impl Strategy<Value = Vec<Step>> {
+    let action = prop_oneof![
+        5 => export_action(Thread::First),
+        1 => export_action(Thread::Second),
+    ];
+    history(action, 4..24)
+}
