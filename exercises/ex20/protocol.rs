@@ -8,6 +8,9 @@ use serde::{Deserialize, Serialize};
 /// The index of a node; see [`name`].
 pub type Node = u16;
 
+/// The content of a message that is sent on its own.
+pub const CONTENT: u32 = 7;
+
 /// Returns the ID of a node: `n2` for node 2, apart from a few IDs that are easy to confuse.
 pub fn name(node: Node) -> String {
     match node {
@@ -17,6 +20,7 @@ pub fn name(node: Node) -> String {
         8 => "n01".to_owned(),
         9 => "é.n1".to_owned(),
         11 => "n1:80".to_owned(),
+        // Two long IDs that differ only in their last byte.
         13 | 14 => format!("{}{node}", "rack.".repeat(13)),
         _ => format!("n{node}"),
     }
@@ -64,9 +68,18 @@ pub struct Preset {
     /// `partition_probability`.
     pub partition: f64,
     /// `min_latency_ms`.
-    pub min: u64,
+    pub min_ms: u64,
     /// `max_latency_ms`.
-    pub max: u64,
+    pub max_ms: u64,
+}
+
+/// The outcome of a call, and the time that the call took.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Timed<T> {
+    /// The outcome.
+    pub outcome: T,
+    /// The time, in milliseconds.
+    pub took_ms: u64,
 }
 
 /// A detector's fields.
@@ -80,24 +93,78 @@ pub struct Detector {
     pub threshold: u32,
 }
 
-/// One call of an operation that is retried.
+impl Detector {
+    /// Returns the larger of the two limits, rounded down to milliseconds.
+    pub fn limit_ms(self) -> u64 {
+        let missed_heartbeats_us = self.interval_us * u64::from(self.threshold);
+        self.timeout_us.max(missed_heartbeats_us) / 1000
+    }
+}
+
+/// A retry handler's fields.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Handler {
+    /// The number of calls in all.
+    pub retry_count: u32,
+    /// The first delay.
+    pub backoff_base_ms: u64,
+}
+
+/// The planned behaviour of one call of an operation that is retried.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Attempt {
     /// The duration of the call.
-    pub takes: u32,
+    pub takes_ms: u32,
     /// The result of the call.
     pub answer: Result<u32, u32>,
+}
+
+impl Attempt {
+    /// Returns the attempt for the call `index`, counted from 0. The last of `attempts` repeats,
+    /// and without attempts each call returns `Ok(0)` at once.
+    pub fn of_call(attempts: &[Self], index: usize) -> Self {
+        let immediate_success = Self {
+            takes_ms: 0,
+            answer: Ok(0),
+        };
+        let planned = attempts.get(index).or(attempts.last());
+        planned.copied().unwrap_or(immediate_success)
+    }
+}
+
+/// The times of one call of an operation, counted from the start of `with_retry`.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct CallTimes {
+    /// The start of the call.
+    pub start_ms: u64,
+    /// The end of the call, or `None` if the call is still running or was dropped.
+    pub end_ms: Option<u64>,
 }
 
 /// The observed behaviour of one `with_retry`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RetryLog {
-    /// The start and end time of each call.
-    pub calls: Vec<(u64, Option<u64>)>,
+    /// The calls of the operation.
+    pub calls: Vec<CallTimes>,
     /// The result, or `None` if `with_retry` did not return in time.
     pub answer: Option<Result<u32, u32>>,
-    /// The time at which it returned or was abandoned.
-    pub returned: u64,
+    /// The time at which `with_retry` returned or was abandoned.
+    pub returned_ms: u64,
+}
+
+/// `ByzantineBehavior`.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Behavior {
+    /// `SendWrongData`.
+    SendWrongData,
+    /// `SendConflictingMessages`.
+    SendConflictingMessages,
+    /// `SelectivelyRespond`.
+    SelectivelyRespond,
+    /// `Impersonate`.
+    Impersonate,
+    /// A variant that the statement does not list.
+    Other,
 }
 
 /// `FailureMode`.
@@ -105,8 +172,8 @@ pub struct RetryLog {
 pub enum Failure {
     /// `Partial`.
     Partial(Vec<Node>),
-    /// `Byzantine`, with one of the four behaviours in the order of the statement.
-    Byzantine(Node, u8),
+    /// `Byzantine`.
+    Byzantine(Node, Behavior),
     /// `FailStop`.
     FailStop(Node),
     /// A variant that the statement does not list.
@@ -114,18 +181,15 @@ pub enum Failure {
 }
 
 impl std::fmt::Debug for Failure {
+    /// Writes the failure as a variant of `FailureMode`, with the IDs of its nodes.
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
-            Self::Partial(nodes) => write!(f, "Partial({:?})", Vec::from_iter(nodes.iter().copied().map(name))),
+            Self::Partial(nodes) => {
+                let ids: Vec<String> = nodes.iter().copied().map(name).collect();
+                write!(f, "Partial({ids:?})")
+            }
             Self::Byzantine(node, behavior) => {
-                let behaviors = [
-                    "SendWrongData",
-                    "SendConflictingMessages",
-                    "SelectivelyRespond",
-                    "Impersonate",
-                ];
-                let behavior = behaviors.get(usize::from(*behavior)).unwrap_or(&"Other");
-                write!(f, "Byzantine {{ node_id: {:?}, behavior: {behavior} }}", name(*node))
+                write!(f, "Byzantine {{ node_id: {:?}, behavior: {behavior:?} }}", name(*node))
             }
             Self::FailStop(node) => write!(f, "FailStop {{ node_id: {:?} }}", name(*node)),
             Self::Other => f.write_str("Other"),
@@ -148,69 +212,94 @@ pub enum State {
     Other,
 }
 
+/// Renders the statements that set the fields of the script's handler.
+fn render_handler(count: u32, base_ms: u64) -> String {
+    format!("handler.retry_count = {count}; handler.backoff_base_ms = {base_ms};")
+}
+
+/// Renders a message between two nodes of the system.
+fn render_message(from: Node, to: Node, content: u32) -> String {
+    format!("system.send({:?}, {:?}, {content}).await", name(from), name(to))
+}
+
+/// Renders the arguments and the call of `is_node_alive`, for a silence in hours.
+fn render_query(node: Node, silence: u8) -> String {
+    format!(
+        "is_node_alive({:?}, Instant::now() - {silence} * HOUR).await",
+        name(node)
+    )
+}
+
 runner::protocol! {
     /// The steps of a script.
     pub trait Fundamentals {
-        /// The texts of the eight fallacies.
+        /// Returns the texts of the eight fallacies.
         fn fallacies() -> Vec<String> => "[Fallacies::network_is_reliable(), Fallacies::latency_is_zero(), /* and so on */]";
-        /// The five reasons.
+        /// Returns the texts of the five reasons.
         fn reasons() -> Vec<String> => "[distribution_reasons::SCALABILITY, distribution_reasons::AVAILABILITY, /* and so on */]";
         /// Clones each challenge and returns the index of its variant.
         fn challenges() -> Vec<u8> => "[DistributedChallenge::NetworkPartition, DistributedChallenge::ClockSkew, /* and so on */].clone()";
         /// Clones a failure mode.
-        fn failure(failure: Failure) -> Failure => { format!("FailureMode::{failure:?}.clone()") };
+        fn clone_failure(failure: Failure) -> Failure => "FailureMode::{failure:?}.clone()";
         /// Compares each state with a clone of each state.
-        fn states() -> Vec<bool> => "/* NodeState::{{Healthy, Degraded, Failed, Partitioned}} */ state == other.clone()";
-        /// The four errors.
+        fn compare_states() -> Vec<bool> => "/* NodeState::{{Healthy, Degraded, Failed, Partitioned}} */ state == other.clone()";
+        /// Returns the four errors.
         fn errors() -> Vec<Delivery> => "[NetworkError::PacketLost, NetworkError::Partitioned, NetworkError::Timeout, NetworkError::ConnectionRefused]";
 
-        /// The fields of `reliable()`.
+        /// Returns the fields of `reliable()`.
         fn reliable() -> Preset => "NetworkSimulator::reliable()";
-        /// The fields of `unreliable()`.
+        /// Returns the fields of `unreliable()`.
         fn unreliable() -> Preset => "NetworkSimulator::unreliable()";
         /// Sets the network's public fields.
-        fn network(loss: f64, cut: f64, min: u64, max: u64) => "network.packet_loss_rate = {loss:?}; network.partition_probability = {cut:?}; network.min_latency_ms = {min}; network.max_latency_ms = {max};";
+        fn network(loss: f64, partition: f64, min_ms: u64, max_ms: u64) => "network.packet_loss_rate = {loss:?}; network.partition_probability = {partition:?}; network.min_latency_ms = {min_ms}; network.max_latency_ms = {max_ms};";
         /// Sends `times` messages, one after another.
         fn traffic(times: u16) -> Tally => "/* {times} times */ network.send_message(number).await";
         /// Sends 32 messages through a new network with the current settings. Bit `k` of the result
         /// is set if message `k` arrives.
         fn new_network_traffic() -> u32 => "/* a new network with these fields, 32 times */ network.send_message(number).await.is_ok() /* as bits */";
-        /// Sends `times` messages and returns the latencies of those that arrive.
+        /// Sends `times` messages and returns the latencies of the messages that arrive.
         fn latencies(times: u16) -> Vec<u64> => "/* {times} times */ let before = Instant::now(); network.send_message(number).await; before.elapsed()";
         /// Sends a message of a type that can neither be copied nor compared.
-        fn carry(text: String) -> Option<String> => "network.send_message(Opaque({text:?})).await.ok()";
-        /// Sends four messages concurrently. Returns the outcomes and the total time.
-        fn four_together() -> (Vec<Delivery>, u64) => "tokio::join!(network.send_message(0), network.send_message(1), network.send_message(2), network.send_message(3))";
+        fn send_opaque(text: String) -> Option<String> => "network.send_message(Opaque({text:?})).await.ok()";
+        /// Sends four messages concurrently.
+        fn four_together() -> Timed<Vec<Delivery>> => "tokio::join!(network.send_message(0), network.send_message(1), network.send_message(2), network.send_message(3))";
         /// Sends each message from a task of its own, all at the same time.
-        fn tasks(count: u16) -> (Tally, u64) => "/* {count} times */ tokio::spawn(async move {{ network.send_message(number).await }})";
+        fn tasks(count: u16) -> Timed<Tally> => "/* {count} times */ tokio::spawn(async move {{ network.send_message(number).await }})";
         /// Sends two messages on two threads.
         fn race_messages(schedule: Schedule) -> Raced<Delivery> => "race(|| network.send_message(0), || network.send_message(1))";
-        /// Sends a message with a deadline. Returns the outcome and the time taken.
-        fn within(limit: u64) -> (Delivery, u64) => "network.send_with_timeout(7, Duration::from_millis({limit})).await";
+        /// Sends a message with a deadline.
+        fn send_within(limit_ms: u64) -> Timed<Delivery> => { format!("network.send_with_timeout({CONTENT}, Duration::from_millis({limit_ms})).await") };
         /// Like `traffic`, with a deadline that is never reached.
         fn traffic_with_timeout(times: u16) -> Tally => "/* {times} times */ network.send_with_timeout(number, Duration::MAX).await";
 
-        /// A new detector, by its timeout in milliseconds.
-        fn new_detector(timeout: u64) -> Detector => "FailureDetector::new({timeout})";
-        /// Asks a new detector about a heartbeat. Times are in hours.
-        fn alive(timeout: u8, node: Node, silence: u8) -> bool => { format!("FailureDetector::new({timeout} * HOUR_MS).is_node_alive({:?}, Instant::now() - {silence} * HOUR).await", name(*node)) };
-        /// Like `alive`, after setting the fields of the script's detector.
-        fn alive_by(timeout: u8, interval: u8, threshold: u8, node: Node, silence: u8) -> bool => { format!("detector.timeout = {timeout} * HOUR; detector.heartbeat_interval = {interval} * HOUR; detector.suspicion_threshold = {threshold}; detector.is_node_alive({:?}, Instant::now() - {silence} * HOUR).await", name(*node)) };
-        /// Like `alive`, in milliseconds. Returns `None` if the host was too slow to tell.
-        fn alive_ms(timeout: u64, silence: u64) -> Option<bool> => "FailureDetector::new({timeout}).is_node_alive(\"n0\", Instant::now() - Duration::from_millis({silence})).await";
-        /// Like `alive_ms`, with a timeout of 1 ms and this interval and threshold.
-        fn alive_by_ms(interval_us: u64, threshold: u32, silence: u64) -> Option<bool> => "FailureDetector {{ timeout: MS, heartbeat_interval: Duration::from_micros({interval_us}), suspicion_threshold: {threshold} }}.is_node_alive(\"n0\", Instant::now() - {silence} * MS).await";
-        /// Asks about a heartbeat that is an hour ahead of the local clock.
-        fn alive_ahead(timeout: u64) -> bool => "FailureDetector::new({timeout}).is_node_alive(\"n0\", Instant::now() + HOUR).await";
+        /// Returns the fields of a new detector.
+        fn new_detector(timeout_ms: u64) -> Detector => "FailureDetector::new({timeout_ms})";
+        /// Asks a new detector about a node that has been silent. Times are in hours.
+        fn ask_new(timeout: u8, node: Node, silence: u8) -> bool => { format!("FailureDetector::new({timeout} * HOUR_MS).{}", render_query(*node, *silence)) };
+        /// Sets the fields of the script's detector, and asks that detector. Times are in hours.
+        fn ask_configured(timeout: u8, interval: u8, threshold: u8, node: Node, silence: u8) -> bool => {
+            format!("detector.timeout = {timeout} * HOUR; detector.heartbeat_interval = {interval} * HOUR; detector.suspicion_threshold = {threshold}; detector.{}", render_query(*node, *silence))
+        };
+        /// Like `ask_new`, in milliseconds. Returns `None` if the host was too slow to tell.
+        fn ask_new_ms(timeout_ms: u64, silence_ms: u64) -> Option<bool> => "FailureDetector::new({timeout_ms}).is_node_alive(\"n0\", Instant::now() - Duration::from_millis({silence_ms})).await";
+        /// Like `ask_new_ms`, for a detector with these fields.
+        fn ask_configured_ms(fields: Detector, silence_ms: u64) -> Option<bool> => {
+            let Detector { timeout_us, interval_us, threshold } = fields;
+            format!("detector.timeout = Duration::from_micros({timeout_us}); detector.heartbeat_interval = Duration::from_micros({interval_us}); detector.suspicion_threshold = {threshold}; detector.is_node_alive(\"n0\", Instant::now() - Duration::from_millis({silence_ms})).await")
+        };
+        /// Asks a new detector about a heartbeat that is an hour ahead of the local clock.
+        fn ask_ahead(timeout_ms: u64) -> bool => "FailureDetector::new({timeout_ms}).is_node_alive(\"n0\", Instant::now() + HOUR).await";
 
-        /// The fields of a new handler.
-        fn new_handler() -> (u32, u64) => "PartialFailureHandler::new()";
-        /// Retries an operation that follows `attempts` and then repeats the last one.
-        fn retry(count: u32, base: u64, attempts: Vec<Attempt>) -> RetryLog => "handler.retry_count = {count}; handler.backoff_base_ms = {base}; handler.with_retry(/* calls: {attempts:?} */).await";
+        /// Returns the fields of a new handler.
+        fn new_handler() -> Handler => "PartialFailureHandler::new()";
+        /// Retries an operation that follows `attempts` and then repeats the last attempt.
+        fn retry(count: u32, base_ms: u64, attempts: Vec<Attempt>) -> RetryLog => { format!("{} handler.with_retry(/* calls: {attempts:?} */).await", render_handler(*count, *base_ms)) };
         /// Like `retry`, twice at once on the same handler.
-        fn retry_together(count: u32, base: u64, attempts: Vec<Attempt>) -> Vec<RetryLog> => "handler.retry_count = {count}; handler.backoff_base_ms = {base}; tokio::join!(handler.with_retry(f), handler.with_retry(g)) /* calls of each: {attempts:?} */";
+        fn retry_together(count: u32, base_ms: u64, attempts: Vec<Attempt>) -> Vec<RetryLog> => {
+            format!("{} tokio::join!(handler.with_retry(f), handler.with_retry(g)) /* calls of each: {attempts:?} */", render_handler(*count, *base_ms))
+        };
         /// Like `retry`, in a spawned task.
-        fn retry_in_a_task(count: u32, base: u64, attempts: Vec<Attempt>) -> RetryLog => "tokio::spawn(async move {{ PartialFailureHandler {{ retry_count: {count}, backoff_base_ms: {base} }}.with_retry(/* calls: {attempts:?} */).await }})";
+        fn retry_in_a_task(count: u32, base_ms: u64, attempts: Vec<Attempt>) -> RetryLog => "tokio::spawn(async move {{ PartialFailureHandler {{ retry_count: {count}, backoff_base_ms: {base_ms} }}.with_retry(/* calls: {attempts:?} */).await }})";
         /// Sends `times` messages with up to `count` attempts each.
         fn retry_messages(times: u16, count: u32) -> Tally => "/* {times} times */ PartialFailureHandler {{ retry_count: {count}, backoff_base_ms: 1 }}.with_retry(|| Box::pin(async move {{ network.send_message(number).await }})).await";
 
@@ -218,16 +307,16 @@ runner::protocol! {
         fn system(states: Vec<State>) => "let mut system = DistributedSystem {{ nodes: /* from n0: {states:?} */, network }};";
         /// Injects a failure.
         fn inject(failure: Failure) => "system.inject(&FailureMode::{failure:?});";
-        /// Overwrites the state of a node, if it exists.
+        /// Overwrites the state of a node, if the node exists.
         fn set_state(node: Node, state: State) => "system.nodes[{node}].state = NodeState::{state:?};";
         /// Sends `times` messages from `n0` to `n1`.
         fn system_traffic(times: u16) -> Tally => "/* {times} times */ system.send(\"n0\", \"n1\", number).await";
-        /// The states of the nodes.
+        /// Returns the states of the nodes.
         fn nodes() -> Vec<State> => "system.nodes";
         /// Sends a message between two nodes.
-        fn message(from: Node, to: Node, number: u32) -> Delivery => { format!("system.send({:?}, {:?}, {number}).await", name(*from), name(*to)) };
-        /// Sends a message between two nodes. Returns the outcome and the time taken.
-        fn message_time(from: Node, to: Node) -> (Delivery, u64) => { format!("let before = Instant::now(); system.send({:?}, {:?}, 7).await; before.elapsed()", name(*from), name(*to)) };
+        fn message(from: Node, to: Node, content: u32) -> Delivery => { render_message(*from, *to, *content) };
+        /// Sends a message between two nodes, and measures the time.
+        fn timed_message(from: Node, to: Node) -> Timed<Delivery> => { format!("let before = Instant::now(); {}; before.elapsed()", render_message(*from, *to, CONTENT)) };
     }
     setup = |script| runner::default_setup(script, DEFAULTS);
 }

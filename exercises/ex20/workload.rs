@@ -10,7 +10,8 @@ runner::workloads! { latency, backoff }
 /// Runs a future that must take at least `millis` of virtual time, and returns the number of polls.
 fn count_polls(millis: usize, mut future: Boxed<'_>) -> u64 {
     Runtime::new(Flavor::Paused).block_on(async {
-        let (start, mut polls) = (tokio::time::Instant::now(), 0);
+        let start = tokio::time::Instant::now();
+        let mut polls = 0;
         poll_fn(|context| {
             polls += 1;
             future.as_mut().poll(context)
@@ -43,8 +44,12 @@ fn backoff(size: usize) -> Work {
         let retry = async {
             let mut handler = PartialFailureHandler::new();
             handler.backoff_base_ms = size as u64;
-            let mut error = Some(());
-            let result = handler.with_retry(move || Box::pin(ready(error.take().map_or(Ok(()), Err))));
+
+            let mut answers = [Err(())].into_iter();
+            let result = handler.with_retry(move || {
+                let answer = answers.next().unwrap_or(Ok(()));
+                Box::pin(ready(answer))
+            });
             assert!(result.await.is_ok(), "the result of the second call must be returned");
         };
         count_polls(size, Box::pin(retry))

@@ -1,8 +1,8 @@
-//! The network.
+//! Messages through the script's network.
 
 use super::{Driver, Settings};
 use ex20::{NetworkError, NetworkSimulator};
-use ex20_protocol::{Delivery, Preset, Tally};
+use ex20_protocol::{CONTENT, Delivery, Preset, Tally, Timed};
 use runner::schedule::{Raced, Schedule};
 use std::sync::Arc;
 use std::time::Duration;
@@ -11,39 +11,50 @@ use tokio::time::Instant;
 /// Sets the public fields. A struct literal would rule out private ones.
 pub(super) fn configure(mut network: NetworkSimulator, settings: Settings) -> NetworkSimulator {
     network.packet_loss_rate = settings.loss;
-    network.partition_probability = settings.cut;
-    network.min_latency_ms = settings.min;
-    network.max_latency_ms = settings.max;
+    network.partition_probability = settings.partition;
+    network.min_latency_ms = settings.min_ms;
+    network.max_latency_ms = settings.max_ms;
     network
 }
 
-/// Returns the script's network, with the current settings.
+/// Returns the script's network, after giving it the current settings.
 pub(super) fn network(driver: &mut Driver) -> Arc<NetworkSimulator> {
+    // The fields can be set only while the network is out of its `Arc`.
     let previous = driver.network.take().and_then(Arc::into_inner);
-    let network = configure(previous.unwrap_or_else(NetworkSimulator::reliable), driver.settings);
-    Arc::clone(driver.network.insert(Arc::new(network)))
+    let network = previous.unwrap_or_else(NetworkSimulator::reliable);
+
+    let shared = Arc::new(configure(network, driver.settings));
+    driver.network = Some(Arc::clone(&shared));
+    shared
 }
 
+/// Returns the public fields of `network`, with the rates rounded to six decimals.
 pub(super) fn preset(network: &NetworkSimulator) -> Preset {
     let round = |rate: f64| (rate * 1e6).round() / 1e6;
     Preset {
         loss: round(network.packet_loss_rate),
         partition: round(network.partition_probability),
-        min: network.min_latency_ms,
-        max: network.max_latency_ms,
+        min_ms: network.min_latency_ms,
+        max_ms: network.max_latency_ms,
     }
 }
 
-pub(super) fn millis(since: Instant) -> u64 {
+pub(super) fn elapsed_ms(since: Instant) -> u64 {
     since.elapsed().as_millis() as u64
 }
 
+/// Returns `outcome` with the virtual time that has passed `since` the start of its call.
+pub(super) fn timed<T>(outcome: T, since: Instant) -> Timed<T> {
+    let took_ms = elapsed_ms(since);
+    Timed { outcome, took_ms }
+}
+
 pub(super) fn delivery(answer: Result<u32, NetworkError>) -> Delivery {
-    answer.map_or_else(error, Delivery::Arrived)
+    answer.map_or_else(from_error, Delivery::Arrived)
 }
 
 #[allow(unreachable_patterns, reason = "a submission may have more variants")]
-fn error(error: NetworkError) -> Delivery {
+pub(super) fn from_error(error: NetworkError) -> Delivery {
     match error {
         NetworkError::PacketLost => Delivery::PacketLost,
         NetworkError::Partitioned => Delivery::Partitioned,
@@ -60,27 +71,31 @@ pub(super) fn errors() -> Vec<Delivery> {
         NetworkError::Timeout,
         NetworkError::ConnectionRefused,
     ];
-    all.into_iter().map(error).collect()
+    all.into_iter().map(from_error).collect()
 }
 
-/// Counts the outcomes of the messages 0, 1, 2 and so on.
-pub(super) fn count(outcomes: &[Delivery]) -> Tally {
+/// Counts the outcomes of messages whose contents were 0, 1, 2 and so on.
+pub(super) fn tally(outcomes: &[Delivery]) -> Tally {
     let mut tally = Tally::default();
-    for (outcome, number) in outcomes.iter().zip(0..) {
+    for (sent, outcome) in (0..).zip(outcomes) {
         match *outcome {
-            Delivery::Arrived(content) if content == number => tally.arrived += 1,
+            Delivery::Arrived(content) if content == sent => tally.arrived += 1,
             Delivery::Arrived(_) => tally.changed += 1,
             Delivery::PacketLost => tally.lost += 1,
             Delivery::Partitioned => tally.partitioned += 1,
             Delivery::Timeout | Delivery::ConnectionRefused | Delivery::Other => tally.other += 1,
         }
     }
+
     for pair in outcomes.chunks(2) {
-        tally.arrived_pairs += u32::from(matches!(pair, [Delivery::Arrived(_), Delivery::Arrived(_)]));
+        if matches!(pair, [Delivery::Arrived(_), Delivery::Arrived(_)]) {
+            tally.arrived_pairs += 1;
+        }
     }
     tally
 }
 
+/// Sends `times` numbered messages, one after another.
 pub(super) fn traffic(driver: &mut Driver, times: u16) -> Tally {
     let network = network(driver);
     driver.runtime.block_on(async {
@@ -88,53 +103,58 @@ pub(super) fn traffic(driver: &mut Driver, times: u16) -> Tally {
         for number in 0..u32::from(times) {
             outcomes.push(delivery(network.send_message(number).await));
         }
-        count(&outcomes)
+        tally(&outcomes)
     })
 }
 
+/// Sends 32 messages through a new network. Sets bit `k` of the result if message `k` arrives.
 pub(super) fn new_network_traffic(driver: &mut Driver) -> u32 {
     let network = configure(NetworkSimulator::reliable(), driver.settings);
     driver.runtime.block_on(async {
         let mut arrivals = 0;
         for number in 0..u32::BITS {
-            arrivals |= u32::from(network.send_message(number).await.is_ok()) << number;
+            if network.send_message(number).await.is_ok() {
+                arrivals |= 1 << number;
+            }
         }
         arrivals
     })
 }
 
+/// Sends the messages 0 and 1 on two threads.
 pub(super) fn race(driver: &mut Driver, schedule: Schedule) -> Raced<Delivery> {
     let network = network(driver);
-    let raced = driver
-        .runtime
-        .race(schedule, || network.send_message(0), || network.send_message(1));
-    raced.map(delivery)
+    let send_first = || network.send_message(0);
+    let send_second = || network.send_message(1);
+    driver.runtime.race(schedule, send_first, send_second).map(delivery)
 }
 
+/// Sends `times` messages, and returns the latency of each message that arrives, in milliseconds.
 pub(super) fn latencies(driver: &mut Driver, times: u16) -> Vec<u64> {
     let network = network(driver);
     driver.runtime.block_on(async {
-        let mut all = Vec::new();
+        let mut latencies = Vec::new();
         for number in 0..u32::from(times) {
             let before = Instant::now();
             if network.send_message(number).await.is_ok() {
-                all.push(millis(before));
+                latencies.push(elapsed_ms(before));
             }
         }
-        all
+        latencies
     })
 }
 
 /// A message that implements no traits.
 struct Opaque(String);
 
-pub(super) fn carry(driver: &mut Driver, text: String) -> Option<String> {
+pub(super) fn send_opaque(driver: &mut Driver, text: String) -> Option<String> {
     let network = network(driver);
     let arrived = driver.runtime.block_on(network.send_message(Opaque(text)));
     arrived.ok().map(|message| message.0)
 }
 
-pub(super) fn four_together(driver: &mut Driver) -> (Vec<Delivery>, u64) {
+/// Sends the messages 0 to 3 concurrently, in one task.
+pub(super) fn four_together(driver: &mut Driver) -> Timed<Vec<Delivery>> {
     let network = network(driver);
     driver.runtime.block_on(async {
         let before = Instant::now();
@@ -144,38 +164,41 @@ pub(super) fn four_together(driver: &mut Driver) -> (Vec<Delivery>, u64) {
             network.send_message(2),
             network.send_message(3),
         );
-        let all = [first, second, third, fourth].map(delivery).to_vec();
-        (all, millis(before))
+        timed(Vec::from([first, second, third, fourth].map(delivery)), before)
     })
 }
 
-pub(super) fn tasks(driver: &mut Driver, messages: u16) -> (Tally, u64) {
+/// Sends `count` messages concurrently, each in a task of its own.
+pub(super) fn tasks(driver: &mut Driver, count: u16) -> Timed<Tally> {
     let network = network(driver);
     driver.runtime.block_on(async {
         let before = Instant::now();
         let mut running = Vec::new();
-        for number in 0..u32::from(messages) {
+        for number in 0..u32::from(count) {
             let network = Arc::clone(&network);
             running.push(runner::task::spawn(async move { network.send_message(number).await }));
         }
+
         let mut outcomes = Vec::new();
         for task in running {
+            // A task that has panicked counts as another error.
             outcomes.push(task.await.map_or(Delivery::Other, delivery));
         }
-        (count(&outcomes), millis(before))
+        timed(tally(&outcomes), before)
     })
 }
 
-pub(super) fn within(driver: &mut Driver, limit: u64) -> (Delivery, u64) {
+pub(super) fn send_within(driver: &mut Driver, limit_ms: u64) -> Timed<Delivery> {
     let network = network(driver);
     driver.runtime.block_on(async {
         let before = Instant::now();
-        let limit = Duration::from_millis(limit);
-        let answer = network.send_with_timeout(7, limit).await;
-        (delivery(answer), millis(before))
+        let limit = Duration::from_millis(limit_ms);
+        let answer = network.send_with_timeout(CONTENT, limit).await;
+        timed(delivery(answer), before)
     })
 }
 
+/// Like [`traffic`], with a deadline that is never reached.
 pub(super) fn traffic_with_timeout(driver: &mut Driver, times: u16) -> Tally {
     let network = network(driver);
     driver.runtime.block_on(async {
@@ -183,6 +206,6 @@ pub(super) fn traffic_with_timeout(driver: &mut Driver, times: u16) -> Tally {
         for number in 0..u32::from(times) {
             outcomes.push(delivery(network.send_with_timeout(number, Duration::MAX).await));
         }
-        count(&outcomes)
+        tally(&outcomes)
     })
 }

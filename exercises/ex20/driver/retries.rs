@@ -1,9 +1,9 @@
 //! Operations that are retried.
 
 use super::Driver;
-use super::messages::{self, millis};
-use ex20::PartialFailureHandler;
-use ex20_protocol::{Attempt, Delivery, RetryLog, Tally};
+use super::messages::{self, elapsed_ms};
+use ex20::{NetworkSimulator, PartialFailureHandler};
+use ex20_protocol::{Attempt, CallTimes, Delivery, RetryLog, Tally};
 use std::future::Future;
 use std::pin::Pin;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -13,119 +13,143 @@ use tokio::time::{Instant, sleep, timeout};
 /// A call in progress.
 type Call<T, E> = Pin<Box<dyn Future<Output = Result<T, E>> + Send>>;
 
-/// The start and end time of each call.
-type Calls = Arc<Mutex<Vec<(u64, Option<u64>)>>>;
+/// The time allowed per backoff, which exceeds the longest valid backoff.
+const TIME_PER_BACKOFF: Duration = Duration::from_secs(120);
+/// The most calls for which the time limit makes room.
+const MAX_AWAITED_CALLS: u32 = 2000;
 
-/// The time allowed per backoff, which exceeds the longest valid one.
-const BASE_TIME_LIMIT: Duration = Duration::from_secs(120);
-
-/// Takes the script's handler and sets its fields.
-fn handler(driver: &mut Driver, count: u32, base: u64) -> PartialFailureHandler {
-    #[allow(clippy::unwrap_or_default, reason = "the API does not require `Default`")]
-    let mut handler = driver.handler.take().unwrap_or_else(PartialFailureHandler::new);
-    handler.retry_count = count;
-    handler.backoff_base_ms = base;
-    handler
+/// An operation that follows a list of attempts, and records the times of its calls.
+struct Operation {
+    attempts: Vec<Attempt>,
+    created: Instant,
+    calls: Mutex<Vec<CallTimes>>,
 }
 
-fn lock(calls: &Calls) -> MutexGuard<'_, Vec<(u64, Option<u64>)>> {
-    calls.lock().unwrap_or_else(PoisonError::into_inner)
-}
+impl Operation {
+    fn new(attempts: Vec<Attempt>) -> Arc<Self> {
+        Arc::new(Self {
+            attempts,
+            created: Instant::now(),
+            calls: Mutex::default(),
+        })
+    }
 
-/// Returns an operation that follows `attempts` and then repeats the last one, or returns `Ok(0)`
-/// if there is none.
-fn operation(attempts: Vec<Attempt>, calls: Calls, begun: Instant) -> impl FnMut() -> Call<u32, u32> + Send {
-    move || {
-        let number = {
-            let mut calls = lock(&calls);
-            calls.push((millis(begun), None));
-            calls.len() - 1
-        };
-        let none = Attempt {
-            takes: 0,
-            answer: Ok(0),
-        };
-        let attempt = *attempts.get(number).or(attempts.last()).unwrap_or(&none);
-        let calls = Arc::clone(&calls);
+    fn calls(&self) -> MutexGuard<'_, Vec<CallTimes>> {
+        self.calls.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Records the start of the next call. The returned future takes the time of the call's
+    /// attempt, records the end, and returns the attempt's answer.
+    fn call(self: &Arc<Self>) -> Call<u32, u32> {
+        let index = self.calls().len();
+        self.calls().push(CallTimes {
+            start_ms: elapsed_ms(self.created),
+            end_ms: None,
+        });
+
+        let attempt = Attempt::of_call(&self.attempts, index);
+        let operation = Arc::clone(self);
         Box::pin(async move {
-            if attempt.takes > 0 {
-                sleep(Duration::from_millis(u64::from(attempt.takes))).await;
+            if attempt.takes_ms > 0 {
+                sleep(Duration::from_millis(attempt.takes_ms.into())).await;
             }
-            lock(&calls)[number].1 = Some(millis(begun));
+            operation.calls()[index].end_ms = Some(elapsed_ms(operation.created));
             attempt.answer
         })
     }
-}
 
-fn time_limit(count: u32, attempts: &[Attempt]) -> Duration {
-    let longest = attempts.iter().map(|attempt| attempt.takes).max().unwrap_or(0);
-    (BASE_TIME_LIMIT + Duration::from_millis(u64::from(longest))) * (count.min(2000) + 1)
-}
+    /// Returns a time within which a correct handler with this `retry_count` has returned.
+    fn time_limit(&self, retry_count: u32) -> Duration {
+        let longest_call_ms = self.attempts.iter().map(|attempt| attempt.takes_ms).max().unwrap_or(0);
+        let time_per_call = TIME_PER_BACKOFF + Duration::from_millis(longest_call_ms.into());
+        time_per_call * (retry_count.min(MAX_AWAITED_CALLS) + 1)
+    }
 
-fn log(calls: &Calls, answer: Option<Result<u32, u32>>, begun: Instant) -> RetryLog {
-    RetryLog {
-        calls: lock(calls).clone(),
-        answer,
-        returned: millis(begun),
+    /// Returns the log of a retry that has just returned `answer`, or has just been abandoned.
+    fn log(&self, answer: Option<Result<u32, u32>>) -> RetryLog {
+        RetryLog {
+            calls: self.calls().clone(),
+            answer,
+            returned_ms: elapsed_ms(self.created),
+        }
     }
 }
 
-async fn observe(handler: &PartialFailureHandler, attempts: Vec<Attempt>) -> RetryLog {
-    let (calls, begun) = (Calls::default(), Instant::now());
-    let time_limit = time_limit(handler.retry_count, &attempts);
-    let operation = operation(attempts, Arc::clone(&calls), begun);
-    let answer = timeout(time_limit, handler.with_retry(operation)).await;
-    log(&calls, answer.ok(), begun)
+/// Takes the script's handler out of the driver, and sets its fields.
+fn take_handler(driver: &mut Driver, count: u32, base_ms: u64) -> PartialFailureHandler {
+    #[allow(clippy::unwrap_or_default, reason = "the API does not require `Default`")]
+    let mut handler = driver.handler.take().unwrap_or_else(PartialFailureHandler::new);
+    handler.retry_count = count;
+    handler.backoff_base_ms = base_ms;
+    handler
 }
 
-pub(super) fn retry(driver: &mut Driver, count: u32, base: u64, attempts: Vec<Attempt>) -> RetryLog {
-    let handler = handler(driver, count, base);
+/// Lets `handler` retry an operation that follows `attempts`, until the time limit at the latest.
+async fn observe(handler: &PartialFailureHandler, attempts: Vec<Attempt>) -> RetryLog {
+    let operation = Operation::new(attempts);
+    let time_limit = operation.time_limit(handler.retry_count);
+
+    let retried = Arc::clone(&operation);
+    let answer = timeout(time_limit, handler.with_retry(move || retried.call())).await;
+    operation.log(answer.ok())
+}
+
+pub(super) fn retry(driver: &mut Driver, count: u32, base_ms: u64, attempts: Vec<Attempt>) -> RetryLog {
+    let handler = take_handler(driver, count, base_ms);
     let log = driver.runtime.block_on(observe(&handler, attempts));
     driver.handler = Some(handler);
     log
 }
 
-pub(super) fn retry_together(driver: &mut Driver, count: u32, base: u64, attempts: Vec<Attempt>) -> Vec<RetryLog> {
-    let handler = handler(driver, count, base);
-    let both = async { tokio::join!(observe(&handler, attempts.clone()), observe(&handler, attempts)) };
-    let (first, second) = driver.runtime.block_on(both);
-    vec![first, second]
+/// Lets the script's handler retry two operations at once, which both follow `attempts`.
+pub(super) fn retry_together(driver: &mut Driver, count: u32, base_ms: u64, attempts: Vec<Attempt>) -> Vec<RetryLog> {
+    let handler = take_handler(driver, count, base_ms);
+
+    let first = observe(&handler, attempts.clone());
+    let second = observe(&handler, attempts);
+    let (first_log, second_log) = driver.runtime.block_on(async { tokio::join!(first, second) });
+
+    driver.handler = Some(handler);
+    vec![first_log, second_log]
 }
 
-pub(super) fn retry_in_a_task(driver: &mut Driver, count: u32, base: u64, attempts: Vec<Attempt>) -> RetryLog {
-    let handler = handler(driver, count, base);
+/// Moves the script's handler to a new task, and lets the handler retry an operation there.
+pub(super) fn retry_in_a_task(driver: &mut Driver, count: u32, base_ms: u64, attempts: Vec<Attempt>) -> RetryLog {
+    let handler = take_handler(driver, count, base_ms);
     driver.runtime.block_on(async {
-        let (calls, begun) = (Calls::default(), Instant::now());
-        let time_limit = time_limit(count, &attempts);
-        let operation = operation(attempts, Arc::clone(&calls), begun);
-        let task = runner::task::spawn(async move { handler.with_retry(operation).await });
-        let answer = timeout(time_limit, task).await.ok().and_then(Result::ok);
-        log(&calls, answer, begun)
+        let operation = Operation::new(attempts);
+        let retried = Arc::clone(&operation);
+        let task = runner::task::spawn(async move { handler.with_retry(move || retried.call()).await });
+
+        // There is no answer if the time is up, or if the task has panicked.
+        let joined = timeout(operation.time_limit(count), task).await;
+        operation.log(joined.ok().and_then(Result::ok))
     })
 }
 
+/// Sends `times` numbered messages, with up to `count` attempts for each.
 pub(super) fn retry_messages(driver: &mut Driver, times: u16, count: u32) -> Tally {
+    const BASE_MS: u64 = 1;
+
     let network = messages::network(driver);
-    let handler = handler(driver, count, 1);
+    let handler = take_handler(driver, count, BASE_MS);
     driver.runtime.block_on(async {
         let mut outcomes = Vec::new();
         for number in 0..u32::from(times) {
             let network = Arc::clone(&network);
-            let operation = move || -> Call<u32, Delivery> {
-                let network = Arc::clone(&network);
-                Box::pin(async move {
-                    match network.send_message(number).await {
-                        Ok(content) => Ok(content),
-                        Err(error) => Err(messages::delivery(Err(error))),
-                    }
-                })
-            };
-            let delivery = handler
-                .with_retry(operation)
-                .await
-                .map_or_else(|error| error, Delivery::Arrived);
-            outcomes.push(delivery);
+            let result = handler
+                .with_retry(move || send_once(Arc::clone(&network), number))
+                .await;
+            outcomes.push(match result {
+                Ok(content) => Delivery::Arrived(content),
+                Err(failure) => failure,
+            });
         }
-        messages::count(&outcomes)
+        messages::tally(&outcomes)
     })
+}
+
+/// Returns a call that sends `content` through `network`.
+fn send_once(network: Arc<NetworkSimulator>, content: u32) -> Call<u32, Delivery> {
+    Box::pin(async move { network.send_message(content).await.map_err(messages::from_error) })
 }

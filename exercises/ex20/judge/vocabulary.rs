@@ -1,49 +1,55 @@
-//! Texts and enumerations.
+//! Checks of texts and enumerations.
 
-use ex20_protocol::{Failure, Response, Script, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
+use crate::judge::system_model::any_failure;
+use ex20_protocol::{Response, Script, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference};
 use proptest::{collection::vec, prelude::*};
 use std::collections::BTreeSet;
 
 /// Counts words. An apostrophe separates them, as in "l'eau".
-fn words(text: &str) -> usize {
-    let apart = |letter: char| letter.is_whitespace() || ['\'', '’'].contains(&letter);
-    text.split(apart).filter(|word| !word.is_empty()).count()
+fn count_words(text: &str) -> usize {
+    let is_separator = |character: char| character.is_whitespace() || ['\'', '’'].contains(&character);
+    text.split(is_separator).filter(|word| !word.is_empty()).count()
 }
 
-/// The property that the texts are distinct and long enough.
-fn texts_differ(case: &Case<'_, Script>) -> Result<(), Violation> {
-    for (at, _, seen) in case.steps() {
-        let (Response::fallacies(texts) | Response::reasons(texts)) = seen else {
-            continue;
-        };
-        let (least, what) = match seen {
-            Response::fallacies(_) => (3, "a sentence of three words or more"),
-            _ => (1, "a non-empty text"),
-        };
-        if let Some(short) = texts.iter().find(|text| words(text) < least) {
-            return Err(Violation::new(at, what, format!("{short:?}")));
+/// Checks that the texts of the fallacies, or of the reasons, are long enough and distinct.
+fn has_distinct_texts(case: &Case<'_, Script>) -> Result<(), Violation> {
+    for (at, _, response) in case.steps() {
+        match response {
+            Response::fallacies(texts) => check_texts(at, texts, 3, "a sentence of three words or more")?,
+            Response::reasons(texts) => check_texts(at, texts, 1, "a non-empty text")?,
+            _ => {}
         }
-        let mut distinct = BTreeSet::new();
-        if let Some(repeated) = texts.iter().find(|text| !distinct.insert(text.trim())) {
-            return Err(Violation::new(
-                at,
-                "distinct texts",
-                format!("{repeated:?} appears twice"),
-            ));
-        }
+    }
+    Ok(())
+}
+
+/// Checks that `texts` are distinct and have at least `min_words` words, as `expected` says.
+fn check_texts(at: usize, texts: &[String], min_words: usize, expected: &str) -> Result<(), Violation> {
+    let mut earlier_texts = BTreeSet::new();
+    for text in texts {
+        ensure!(
+            count_words(text) >= min_words,
+            Violation::new(at, expected, format!("{text:?}"))
+        );
+
+        let is_new = earlier_texts.insert(text.trim());
+        ensure!(
+            is_new,
+            Violation::new(at, "distinct texts", format!("{text:?} appears twice"))
+        );
     }
     Ok(())
 }
 
 /// R2: each of the eight fallacies is described by a different sentence.
 pub fn fallacies_have_distinct_descriptions(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.every([vec![fallacies()]], texts_differ)
+    property.every([vec![fallacies()]], has_distinct_texts)
 }
 
 /// R1: each of the five reasons to distribute has a different description.
 pub fn distribution_reasons_have_distinct_descriptions(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.every([vec![reasons()]], texts_differ)
+    property.every([vec![reasons()]], has_distinct_texts)
 }
 
 /// R1: `DistributedChallenge` has seven variants, and cloning preserves the variant.
@@ -51,22 +57,13 @@ pub fn distributed_challenge_has_seven_variants(property: &mut PropertyRunner<Sc
     property.every([vec![challenges()]], matches_reference)
 }
 
-pub fn any_failure() -> impl Strategy<Value = Failure> {
-    prop_oneof![
-        vec(0..6_u16, 0..4).prop_map(Failure::Partial),
-        (0..6_u16, 0..4_u8).prop_map(|(node, behavior)| Failure::Byzantine(node, behavior)),
-        (0..6_u16).prop_map(Failure::FailStop),
-    ]
-}
-
 /// R3: a clone of a `FailureMode` has the same nodes and behaviour.
 pub fn failure_mode_clone_keeps_its_fields(property: &mut PropertyRunner<Script>) -> Verdict {
-    property
-        .cases(32)
-        .forall(vec(any_failure().prop_map(failure), 1..6), matches_reference)
+    let step = any_failure().prop_map(clone_failure);
+    property.cases(32).forall(vec(step, 1..6), matches_reference)
 }
 
 /// R1, R3: a `NodeState` equals only itself, and `NetworkError` has four distinct variants.
 pub fn node_states_and_network_errors_are_distinct(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.every([vec![states(), errors()]], matches_reference)
+    property.every([vec![compare_states(), errors()]], matches_reference)
 }

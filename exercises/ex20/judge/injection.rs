@@ -1,0 +1,66 @@
+//! The check of the states that `inject` leaves behind.
+
+use crate::judge::system_model::{
+    LARGE, MOSTLY_HEALTHY, NODES, SIMILAR_NAMES, STATES, UNKNOWN, any_failure, failures_of, healthy, stops_of,
+    system_of,
+};
+use ex20_protocol::{Behavior, Failure, Node, Script, Step, steps::*};
+use judge::{PropertyRunner, Verdict, matches_reference};
+use proptest::{collection::vec, prelude::*};
+
+/// R11: `inject` changes the states of the nodes that it names, as the failure demands, and no
+/// others.
+pub fn inject_changes_only_the_named_nodes(property: &mut PropertyRunner<Script>) -> Verdict {
+    let step = prop_oneof![2 => any_failure().prop_map(inject), 1 => Just(nodes())];
+    let generated = (system_of(NODES, &MOSTLY_HEALTHY), vec(step, 1..8))
+        .prop_map(|(creation, steps)| [vec![creation], steps, vec![nodes()]].concat());
+
+    let large_system_is_cut = vec![
+        healthy(LARGE),
+        inject(Failure::Byzantine(LARGE - 1, Behavior::SendWrongData)),
+        inject(Failure::Partial((2..LARGE - 10).collect())),
+        nodes(),
+    ];
+    let fixed = [
+        some_failure_mishandles_some_state(),
+        names_are_mishandled(),
+        vec![large_system_is_cut],
+    ];
+
+    let verdict = property.cases(24).forall(generated, matches_reference);
+    verdict.and_then(|| property.every(fixed.concat(), matches_reference))
+}
+
+/// Returns scripts that inject each kind of failure twice into a node in each state.
+fn some_failure_mishandles_some_state() -> Vec<Vec<Step>> {
+    let mut scripts = Vec::new();
+    for node in 0..STATES.len() as Node {
+        for failure in failures_of(node) {
+            let injection = inject(failure);
+            scripts.push(vec![
+                system(STATES.into()),
+                injection.clone(),
+                nodes(),
+                injection,
+                nodes(),
+            ]);
+        }
+    }
+    scripts
+}
+
+/// Returns scripts whose failure has a name that is easy to confuse, or an unusual list of names.
+fn names_are_mishandled() -> Vec<Vec<Step>> {
+    let mut failures = Vec::new();
+    for node in 1..SIMILAR_NAMES {
+        failures.extend(stops_of(node));
+        failures.push(Failure::Byzantine(node, Behavior::SendWrongData));
+    }
+
+    let unknown_and_repeated = vec![UNKNOWN, 3, 3, 0];
+    let all_in_reverse = (0..SIMILAR_NAMES).rev().collect();
+    failures.extend([Vec::new(), unknown_and_repeated, all_in_reverse].map(Failure::Partial));
+
+    let script_with = |failure| vec![healthy(SIMILAR_NAMES), inject(failure), nodes()];
+    failures.into_iter().map(script_with).collect()
+}

@@ -1,0 +1,120 @@
+//! Checks of how often messages are lost or cut off.
+
+use crate::judge::network_model::{
+    CERTAIN_LOSS, CERTAIN_PARTITION, DRAWS, NO_FAULTS, Rates, affects_a_message, observations,
+};
+use ex20_protocol::{Response, Script, Step, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
+use proptest::{collection::vec, prelude::*};
+
+/// Enough draws to tell a rate of 0.5 % from 0.
+const MANY_DRAWS: u16 = 6000;
+
+/// Checks that the outcomes of each series of messages are plausible for the current rates.
+pub fn follows_rates(case: &Case<'_, Script>) -> Result<(), Violation> {
+    for seen in observations(case) {
+        if let Step::traffic { times } | Step::traffic_with_timeout { times } = seen.step
+            && let Response::traffic(tally) | Response::traffic_with_timeout(tally) = seen.response
+        {
+            seen.network.rates.check_tally(seen.at, *times, tally)?;
+        }
+    }
+    Ok(())
+}
+
+/// R4, R5: `reliable()` and `unreliable()` have the rates and latencies of the statement.
+pub fn network_presets_have_the_stated_settings(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.every([vec![reliable(), unreliable()]], matches_reference)
+}
+
+/// R4: a loss or a partition never happens with probability 0, and always with probability 1.
+pub fn failure_rates_of_zero_and_one_are_exact(property: &mut PropertyRunner<Script>) -> Verdict {
+    const MESSAGES: u16 = 300;
+
+    let both_certain = Rates::new(1.0, 1.0);
+    let successive_rates = [
+        NO_FAULTS,
+        CERTAIN_LOSS,
+        NO_FAULTS,
+        CERTAIN_PARTITION,
+        both_certain,
+        NO_FAULTS,
+    ];
+
+    let mut scripts = Vec::new();
+    for latency_ms in [0, 20] {
+        let mut script = Vec::new();
+        for rates in successive_rates {
+            script.extend([rates.with_latency(latency_ms, latency_ms), traffic(MESSAGES)]);
+        }
+        scripts.push(script);
+    }
+    property.every(scripts, follows_rates)
+}
+
+/// R4: new simulators do not repeat each other's random draws.
+pub fn new_networks_draw_independently(property: &mut PropertyRunner<Script>) -> Verdict {
+    // Independent draws give three equal results once in 2^64 times.
+    let mut script = vec![Rates::of_loss(0.5).without_latency()];
+    script.extend(vec![new_network_traffic(); 3]);
+    property.every(shrink::never([script]), networks_lose_different_messages)
+}
+
+/// Checks that the three new networks of a script do not all deliver the same messages.
+fn networks_lose_different_messages(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let mut patterns = Vec::new();
+    for (at, _, response) in case.steps() {
+        let Response::new_network_traffic(arrivals) = response else {
+            continue;
+        };
+        patterns.push(*arrivals);
+
+        let actual = "the same messages arrive in all three";
+        let violation = Violation::new(at, "other losses in each network", actual);
+        ensure!(patterns != [*arrivals; 3], violation);
+    }
+    Ok(())
+}
+
+/// Checks the frequency of one fault. `rates_for` returns the rates in which only that fault has
+/// the given probability.
+fn check_one_rate(property: &mut PropertyRunner<Script>, rates_for: fn(f64) -> Rates) -> Verdict {
+    let script = |probability, draws| vec![rates_for(probability).without_latency(), traffic(draws)];
+    let generated = (20..80).prop_map(|percent| script(f64::from(percent) / 100.0, DRAWS));
+
+    let draws_are_correlated = script(0.5, DRAWS);
+    let small_rate_is_rounded_to_zero = script(0.0049, MANY_DRAWS);
+    let large_rate_is_rounded_to_one = script(0.9951, MANY_DRAWS);
+    let fixed = [
+        draws_are_correlated,
+        small_rate_is_rounded_to_zero,
+        large_rate_is_rounded_to_one,
+    ];
+
+    let verdict = property.cases(2).forall(generated, follows_rates);
+    verdict.and_then(|| property.every(fixed, follows_rates))
+}
+
+/// R4: without partitions, each message is lost with probability `packet_loss_rate`.
+pub fn packet_loss_matches_the_configured_rate(property: &mut PropertyRunner<Script>) -> Verdict {
+    check_one_rate(property, Rates::of_loss)
+}
+
+/// R4: without losses, each message is cut off with probability `partition_probability`.
+pub fn partitions_match_the_configured_rate(property: &mut PropertyRunner<Script>) -> Verdict {
+    check_one_rate(property, Rates::of_partition)
+}
+
+/// R4: loss and partition are decided by two independent draws.
+pub fn loss_and_partition_are_drawn_independently(property: &mut PropertyRunner<Script>) -> Verdict {
+    let mixed_rates = [Rates::new(0.5, 0.5), Rates::new(0.3, 0.6), Rates::new(0.6, 0.3)];
+    let scripts = mixed_rates.map(|rates| vec![rates.without_latency(), traffic(2 * DRAWS)]);
+    property.every(scripts, follows_rates)
+}
+
+/// R4: a message of any type arrives unchanged.
+pub fn send_message_delivers_the_message_unchanged(property: &mut PropertyRunner<Script>) -> Verdict {
+    let step = "[a-z]{0,12}".prop_map(send_opaque);
+    let verdict = property.cases(16).forall(vec(step, 1..4), matches_reference);
+    property.require_progress(verdict, affects_a_message())
+}
