@@ -2,102 +2,98 @@
 
 mod cluster;
 mod counter;
-mod values;
+mod decode;
+mod encode;
+mod messages;
 
 use cluster::Cluster;
 use ex12::{Acceptor, Learner, MultiPaxos, PaxosInstance, Phase1Message, Phase2Message, ProposalNumber, Proposer};
 use ex12_protocol::{
-    AcceptorSet, Decision, Events, Number, Order, Paxos, Reply, RoleIndex, Slot, ValueId, Vote, value_for,
+    AcceptorSet, CountedAppend, Decision, Events, Number, Order, Paxos, Proposal, Reply, RoleIndex, ValueId, Vote,
+    cluster_size, proposal_under,
 };
 use runner::aio::{Flavor, Runtime};
 use runner::collections::VecMap;
-use values::{number, proposal, value, value_id};
 
-/// The cluster, the roles and the engines of one script.
+/// The cluster, the single roles and the engines of one script.
 #[derive(Default)]
 pub struct Driver {
     cluster: Option<Cluster>,
-    acceptors: VecMap<Slot, Acceptor>,
-    proposers: VecMap<Slot, Proposer>,
-    /// The numbers of each proposer's proposals.
-    issued: VecMap<Slot, Vec<ProposalNumber>>,
-    learners: VecMap<Slot, Learner>,
-    instances: VecMap<Slot, PaxosInstance>,
-    logs: VecMap<Slot, MultiPaxos>,
-    /// How many values were appended to each log.
-    appended: VecMap<Slot, ValueId>,
+    acceptors: VecMap<u64, Acceptor>,
+    proposers: VecMap<u64, Proposer>,
+    /// The numbers of each proposer's proposals, oldest first.
+    issued: VecMap<u64, Vec<ProposalNumber>>,
+    learner: Option<Learner>,
+    instance: Option<PaxosInstance>,
+    log: Option<MultiPaxos>,
     /// Created by the first async call.
     runtime: Option<Runtime>,
 }
 
 impl Driver {
-    fn acceptor(&mut self, a: Slot) -> &mut Acceptor {
-        self.acceptors.entry(a).or_insert_with(|| Acceptor::new(a))
+    /// Runs `action` on the cluster, if there is one, and returns the events that `action` causes.
+    fn on_cluster(&mut self, action: impl FnOnce(&mut Cluster)) -> Events {
+        let Some(cluster) = &mut self.cluster else {
+            return Events::new();
+        };
+        action(cluster);
+        cluster.take_events()
     }
 
-    fn proposer(&mut self, p: Slot) -> &mut Proposer {
-        self.proposers.entry(p).or_insert_with(|| Proposer::new(p))
+    fn acceptor(&mut self, id: u64) -> &mut Acceptor {
+        self.acceptors.entry(id).or_insert_with(|| Acceptor::new(id))
     }
 
-    fn learner(&mut self, l: Slot) -> &mut Learner {
-        self.learners.entry(l).or_insert_with(|| Learner::new(l))
+    fn proposer(&mut self, id: u64) -> &mut Proposer {
+        self.proposers.entry(id).or_insert_with(|| Proposer::new(id))
     }
 
-    /// Returns the number of an earlier proposal.
-    fn issued(&self, p: Slot, age: u8) -> Option<ProposalNumber> {
-        self.issued.get(&p)?.iter().rev().nth(usize::from(age)).copied()
+    fn learner(&mut self) -> &mut Learner {
+        self.learner.get_or_insert_with(|| Learner::new(0))
+    }
+
+    /// Returns the number that the proposer `id` used `age` proposals before its current proposal.
+    fn issued(&self, id: u64, age: usize) -> Option<ProposalNumber> {
+        let numbers = self.issued.get(&id)?;
+        numbers.iter().rev().nth(age).copied()
     }
 }
 
 impl Paxos for Driver {
-    fn cluster(&mut self, acceptors: u8) {
-        self.cluster = Some(Cluster::new(acceptors.clamp(1, 7)));
+    fn cluster(&mut self, acceptors: usize) {
+        self.cluster = Some(Cluster::new(cluster_size(acceptors)));
     }
 
-    fn campaign(&mut self, p: RoleIndex, reach: AcceptorSet, back: AcceptorSet) -> Events {
-        self.cluster
-            .as_mut()
-            .map_or_else(Vec::new, |cluster| cluster.campaign(p, reach, back))
+    fn campaign(&mut self, proposer: RoleIndex, reach: AcceptorSet, back: AcceptorSet) -> Events {
+        self.on_cluster(|cluster| cluster.campaign(proposer, reach, back))
     }
 
-    fn prepares_arrive(&mut self, p: RoleIndex, a: RoleIndex) -> Events {
-        self.cluster
-            .as_mut()
-            .map_or_else(Vec::new, |cluster| cluster.prepares_arrive(p, a))
+    fn prepares_arrive(&mut self, proposer: RoleIndex, acceptor: RoleIndex) -> Events {
+        self.on_cluster(|cluster| cluster.deliver_late_prepares(proposer, acceptor))
     }
 
-    fn replies_arrive(&mut self, p: RoleIndex, a: RoleIndex) -> Events {
-        self.cluster
-            .as_mut()
-            .map_or_else(Vec::new, |cluster| cluster.replies_arrive(p, a))
+    fn replies_arrive(&mut self, proposer: RoleIndex, acceptor: RoleIndex) -> Events {
+        self.on_cluster(|cluster| cluster.deliver_late_replies(proposer, acceptor))
     }
 
-    fn offer(&mut self, p: RoleIndex, reach: AcceptorSet) -> Events {
-        self.cluster
-            .as_mut()
-            .map_or_else(Vec::new, |cluster| cluster.offer(p, reach))
+    fn offer(&mut self, proposer: RoleIndex, reach: AcceptorSet) -> Events {
+        self.on_cluster(|cluster| cluster.offer(proposer, reach))
     }
 
-    fn offers_arrive(&mut self, p: RoleIndex, a: RoleIndex) -> Events {
-        self.cluster
-            .as_mut()
-            .map_or_else(Vec::new, |cluster| cluster.offers_arrive(p, a))
+    fn offers_arrive(&mut self, proposer: RoleIndex, acceptor: RoleIndex) -> Events {
+        self.on_cluster(|cluster| cluster.deliver_late_accepts(proposer, acceptor))
     }
 
-    fn notify(&mut self, l: RoleIndex, a: RoleIndex) -> Events {
-        self.cluster
-            .as_mut()
-            .map_or_else(Vec::new, |cluster| cluster.notify(l, a))
+    fn notify(&mut self, learner: RoleIndex, acceptor: RoleIndex) -> Events {
+        self.on_cluster(|cluster| cluster.notify(learner, acceptor))
     }
 
-    fn stabilize(&mut self, p: RoleIndex, reach: AcceptorSet) -> Events {
-        self.cluster
-            .as_mut()
-            .map_or_else(Vec::new, |cluster| cluster.stabilize(p, reach))
+    fn stabilize(&mut self, proposer: RoleIndex, reach: AcceptorSet) -> Events {
+        self.on_cluster(|cluster| cluster.stabilize(proposer, reach))
     }
 
     fn compare(&mut self, left: Number, right: Number) -> Order {
-        match proposal(left).cmp(&proposal(right)) {
+        match decode::number(left).cmp(&decode::number(right)) {
             std::cmp::Ordering::Less => Order::Less,
             std::cmp::Ordering::Equal => Order::Equal,
             std::cmp::Ordering::Greater => Order::Greater,
@@ -105,143 +101,137 @@ impl Paxos for Driver {
     }
 
     fn operators(&mut self, left: Number, right: Number) -> (bool, bool) {
-        (proposal(left) < proposal(right), proposal(left) == proposal(right))
+        let is_less = decode::number(left) < decode::number(right);
+        let is_equal = decode::number(left) == decode::number(right);
+        (is_less, is_equal)
     }
 
-    fn receive_prepare(&mut self, a: Slot, number: Number) -> Reply {
-        let reply: Phase1Message = self.acceptor(a).receive_prepare(proposal(number));
-        values::reply(&reply)
+    fn receive_prepare(&mut self, id: u64, number: Number) -> Reply {
+        let reply: Phase1Message = self.acceptor(id).receive_prepare(decode::number(number));
+        encode::reply(&reply)
     }
 
-    fn receive_accept(&mut self, a: Slot, number: Number) -> Vote {
-        let vote: Phase2Message = self
-            .acceptor(a)
-            .receive_accept(proposal(number), value(value_for(number)));
-        values::vote(&vote)
+    fn receive_accept(&mut self, id: u64, number: Number) -> Vote {
+        let value = decode::value(proposal_under(number).value_id);
+        let vote: Phase2Message = self.acceptor(id).receive_accept(decode::number(number), value);
+        encode::vote(&vote)
     }
 
-    fn prepare(&mut self, p: Slot) -> Option<Number> {
-        let Phase1Message::Prepare { proposal } = self.proposer(p).prepare() else {
+    fn prepare(&mut self, id: u64) -> Option<Number> {
+        let Phase1Message::Prepare { proposal } = self.proposer(id).prepare() else {
             return None;
         };
-        self.issued.entry(p).or_default().push(proposal);
-        Some(number(proposal))
+        self.issued.entry(id).or_default().push(proposal);
+        Some(encode::number(proposal))
     }
 
-    fn promise(&mut self, p: Slot, from: u16, age: u8, accepted: Option<Number>) {
-        let Some(issued) = self.issued(p, age) else { return };
-        let message = Phase1Message::Promise {
-            proposal: issued,
-            accepted: accepted.map(|number| (proposal(number), value(value_for(number)))),
-        };
-        self.proposer(p).receive_promise(u64::from(from), message);
+    fn promise(&mut self, id: u64, from: RoleIndex, age: usize, accepted: Option<Number>) {
+        let Some(proposal) = self.issued(id, age) else { return };
+
+        let accepted = accepted.map(proposal_under).map(decode::proposal);
+        let message = Phase1Message::Promise { proposal, accepted };
+        self.proposer(id).receive_promise(from as u64, message);
     }
 
-    fn nack(&mut self, p: Slot, from: u16, age: u8, seen: Number) {
-        // A refusal always reports a number above the refused one.
-        let refused = self.issued(p, age).filter(|issued| *issued < proposal(seen));
-        let Some(issued) = refused else { return };
-        let message = Phase1Message::Nack {
-            proposal: issued,
-            highest_seen: proposal(seen),
-        };
-        self.proposer(p).receive_promise(u64::from(from), message);
+    fn nack(&mut self, id: u64, from: RoleIndex, age: usize, seen: Number) {
+        let Some(proposal) = self.issued(id, age) else { return };
+
+        // A refusal always reports a number above the refused number.
+        let highest_seen = decode::number(seen);
+        if proposal < highest_seen {
+            let message = Phase1Message::Nack { proposal, highest_seen };
+            self.proposer(id).receive_promise(from as u64, message);
+        }
     }
 
-    fn echo(&mut self, p: Slot, from: u16) {
-        let Some(proposal) = self.issued(p, 0) else { return };
+    fn echo(&mut self, id: u64, from: RoleIndex) {
+        let Some(proposal) = self.issued(id, 0) else { return };
+
         let message = Phase1Message::Prepare { proposal };
-        self.proposer(p).receive_promise(u64::from(from), message);
+        self.proposer(id).receive_promise(from as u64, message);
     }
 
-    fn quorum(&mut self, p: Slot, total: u16) -> bool {
-        self.proposer(p).has_promise_quorum(usize::from(total))
+    fn quorum(&mut self, id: u64, total: usize) -> bool {
+        self.proposer(id).has_promise_quorum(total)
     }
 
-    fn accept(&mut self, p: Slot, own: ValueId, total: u16) -> Option<(Number, ValueId)> {
-        match self.proposer(p).accept(value(own), usize::from(total))? {
-            Phase2Message::Accept { proposal, value } => Some((number(proposal), value_id(&value))),
+    fn accept(&mut self, id: u64, own: ValueId, total: usize) -> Option<Proposal> {
+        match self.proposer(id).accept(decode::value(own), total)? {
+            Phase2Message::Accept { proposal, value } => Some(encode::proposal(proposal, &value)),
             _ => None,
         }
     }
 
-    fn learn(&mut self, l: Slot, number: Number, value_id: ValueId, from: u16) {
-        self.learner(l)
-            .learn(proposal(number), value(value_id), u64::from(from));
+    fn learn(&mut self, number: Number, value_id: ValueId, from: RoleIndex) {
+        let value = decode::value(value_id);
+        self.learner().learn(decode::number(number), value, from as u64);
     }
 
-    fn learned(&mut self, l: Slot, total: u16) -> Option<ValueId> {
-        let learned = self.learner(l).learned_value(usize::from(total))?;
-        Some(value_id(&learned))
+    fn learned(&mut self, total: usize) -> Option<ValueId> {
+        let learned = self.learner().learned_value(total)?;
+        Some(encode::value(&learned))
     }
 
-    fn instance(&mut self, i: Slot, proposer: u64, acceptors: u16) {
-        self.instance_with(i, proposer, acceptors, 2);
+    fn instance(&mut self, proposer: u64, acceptors: usize, learners: usize) {
+        self.instance = Some(PaxosInstance::new(proposer, acceptors, learners));
     }
 
-    fn instance_with(&mut self, i: Slot, proposer: u64, acceptors: u16, learners: u16) {
-        let instance = PaxosInstance::new(proposer, usize::from(acceptors), usize::from(learners));
-        self.instances.insert(i, instance);
-    }
-
-    fn fail(&mut self, i: Slot, acceptor: u16) {
-        if let Some(instance) = self.instances.get_mut(&i) {
-            instance.fail_acceptor(u64::from(acceptor));
+    fn fail(&mut self, acceptor: RoleIndex) {
+        if let Some(instance) = &mut self.instance {
+            instance.fail_acceptor(acceptor as u64);
         }
     }
 
-    fn decide(&mut self, i: Slot, value_id: ValueId) -> Decision {
-        let Some(instance) = self.instances.get_mut(&i) else {
+    fn propose(&mut self, value_id: ValueId) -> Decision {
+        let Some(instance) = &mut self.instance else {
             return Decision::NoQuorum;
         };
+
         let runtime = self.runtime.get_or_insert_with(|| Runtime::new(Flavor::CurrentThread));
-        values::decision(runtime.block_on(instance.propose(value(value_id))))
+        let result = runtime.block_on(instance.propose(decode::value(value_id)));
+        encode::decision(result)
     }
 
-    fn new_log(&mut self, m: Slot, acceptors: u16) {
-        self.appended.remove(&m);
-        self.logs.insert(m, MultiPaxos::new(usize::from(acceptors)));
+    fn new_log(&mut self, acceptors: usize) {
+        self.log = Some(MultiPaxos::new(acceptors));
     }
 
-    fn append(&mut self, m: Slot, leader: u64) -> Decision {
-        let count = self.appended.entry(m).or_default();
-        *count += 1;
-        let next = *count;
-        self.append_value(m, leader, next)
-    }
-
-    fn append_value(&mut self, m: Slot, leader: u64, value_id: ValueId) -> Decision {
-        let Some(log) = self.logs.get_mut(&m) else {
+    fn append(&mut self, leader: u64, value_id: ValueId) -> Decision {
+        let Some(log) = &mut self.log else {
             return Decision::NoQuorum;
         };
+
         let runtime = self.runtime.get_or_insert_with(|| Runtime::new(Flavor::CurrentThread));
-        values::decision(runtime.block_on(log.append(leader, value(value_id))))
+        let result = runtime.block_on(log.append(leader, decode::value(value_id)));
+        encode::decision(result)
     }
 
-    fn append_and_count(&mut self, m: Slot, leader: u64, value_id: ValueId) -> (Decision, u64) {
-        let decision = self.append_value(m, leader, value_id);
-        (decision, self.logs.get(&m).map_or(0, counter::read_or_zero))
+    fn append_and_count(&mut self, leader: u64, value_id: ValueId) -> CountedAppend {
+        let decision = self.append(leader, value_id);
+        let prepares = self.log.as_ref().map_or(0, counter::read_or_zero);
+        CountedAppend { decision, prepares }
     }
 
-    fn log(&mut self, m: Slot) -> Vec<ValueId> {
-        self.logs
-            .get_mut(&m)
-            .map_or_else(Vec::new, |log| log.log().iter().map(value_id).collect())
-    }
-
-    fn prepares(&mut self, m: Slot) -> u64 {
-        self.logs.get_mut(&m).map_or(0, |log| log.prepares())
-    }
-
-    fn stop(&mut self, m: Slot, acceptor: u16) {
-        if let Some(log) = self.logs.get_mut(&m) {
-            log.fail_acceptor(u64::from(acceptor));
+    fn log(&mut self) -> Vec<ValueId> {
+        match &mut self.log {
+            Some(log) => log.log().iter().map(encode::value).collect(),
+            None => Vec::new(),
         }
     }
 
-    fn recover(&mut self, m: Slot, acceptor: u16) {
-        if let Some(log) = self.logs.get_mut(&m) {
-            log.recover_acceptor(u64::from(acceptor));
+    fn prepares(&mut self) -> u64 {
+        self.log.as_mut().map_or(0, |log| log.prepares())
+    }
+
+    fn stop(&mut self, acceptor: RoleIndex) {
+        if let Some(log) = &mut self.log {
+            log.fail_acceptor(acceptor as u64);
+        }
+    }
+
+    fn recover(&mut self, acceptor: RoleIndex) {
+        if let Some(log) = &mut self.log {
+            log.recover_acceptor(acceptor as u64);
         }
     }
 }

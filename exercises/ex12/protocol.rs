@@ -1,67 +1,92 @@
-//! The protocol of EX12: a simulated cluster, and single roles that receive scripted messages.
+//! The protocol of EX12: a simulated cluster, single roles that receive scripted messages, and the
+//! two engines.
 //!
-//! A cluster step returns a list of [`Event`]s. Every message was sent by a role, and may be
+//! A step of the cluster returns a list of [`Event`]s. Every message was sent by a role, and may be
 //! lost, delayed or duplicated.
 //!
-//! Single roles live in independent slots, so a missing role affects only the checks that call it.
-//! Scripts identify values by numbers, from which the driver derives bytes.
+//! Single roles are independent, so a missing role affects only the checks that call it. Scripts
+//! identify values by numbers, from which the driver derives bytes.
 
 use std::collections::BTreeSet;
 use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-/// The ID of a single role or engine.
-pub type Slot = u64;
-
-/// An acceptor, proposer or learner of the cluster, from 0. A number that is too large wraps
-/// around.
-pub type RoleIndex = u8;
+/// The index of an acceptor, a proposer or a learner, from 0. In the cluster, an index that is too
+/// large wraps around.
+pub type RoleIndex = usize;
 
 /// A set of acceptors of the cluster: bit `k` is acceptor `k`.
 pub type AcceptorSet = u8;
 
-/// Identifies a value: 0 is empty, [`LONG`] is long, and others are their decimal digits.
+/// Identifies a value. Apart from [`EMPTY`] and [`LONG`], a value is the decimal digits of its ID.
 pub type ValueId = u64;
 
-/// Stands for bytes that the script never proposed.
-pub const UNKNOWN: ValueId = u64::MAX;
+/// The value without any bytes.
+pub const EMPTY: ValueId = 0;
 
 /// A value of 70,000 bytes that is not UTF-8.
 pub const LONG: ValueId = 70_000;
 
-/// The proposers of a cluster.
-pub const PROPOSERS: RoleIndex = 3;
+/// Stands for bytes that the script never proposed.
+pub const UNKNOWN: ValueId = u64::MAX;
 
-/// The number of learners. Only the first receives each acceptance at once.
-pub const LEARNERS: RoleIndex = 2;
+/// The number of proposers in a cluster.
+pub const PROPOSERS: usize = 3;
+
+/// The number of learners in a cluster. Only the first receives each acceptance at once.
+pub const LEARNERS: usize = 2;
+
+/// Returns the number of acceptors in a cluster for which a script asks for `requested` acceptors.
+pub fn cluster_size(requested: usize) -> usize {
+    const MAX_ACCEPTORS: usize = 7;
+
+    requested.clamp(1, MAX_ACCEPTORS)
+}
+
+/// Returns whether `acceptor` is a member of `set`.
+pub fn is_in(acceptor: RoleIndex, set: AcceptorSet) -> bool {
+    set & (1 << acceptor) != 0
+}
 
 /// A proposal number.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Number {
-    /// Its round.
+    /// The round, which is compared first.
     pub round: u64,
-    /// Its proposer.
+    /// The ID of the proposer.
     pub proposer: u64,
 }
 
-/// Returns the value that scripts use with a number. Values repeat and do not grow with numbers.
-pub fn value_for(number: Number) -> ValueId {
-    if number.round == LONG {
-        LONG
-    } else {
-        (number.round % 7 * 3 + number.proposer % 7 * 5) % 7
-    }
+/// A value under a proposal number.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub struct Proposal {
+    /// The number, which is compared first.
+    pub number: Number,
+    /// The value.
+    pub value_id: ValueId,
 }
 
-/// How two numbers compare.
+/// Returns the proposal that scripts make under `number`, so that a number has only one value.
+///
+/// The round [`LONG`] has the long value. Other numbers are hashed to a few values, which therefore
+/// repeat and do not grow with the numbers.
+pub fn proposal_under(number: Number) -> Proposal {
+    const VALUES: u64 = 7;
+
+    let hash = 3 * (number.round % VALUES) + 5 * (number.proposer % VALUES);
+    let value_id = if number.round == LONG { LONG } else { hash % VALUES };
+    Proposal { number, value_id }
+}
+
+/// The result of `cmp` on two numbers.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Order {
-    /// The first is smaller.
+    /// The first number is smaller.
     Less,
-    /// They are the same.
+    /// The numbers are the same.
     Equal,
-    /// The first is larger.
+    /// The first number is larger.
     Greater,
 }
 
@@ -70,14 +95,14 @@ pub enum Order {
 pub enum Reply {
     /// A promise.
     Promise {
-        /// For which number.
+        /// The promised number.
         number: Number,
-        /// The last accepted number and value.
-        accepted: Option<(Number, ValueId)>,
+        /// The last accepted proposal.
+        accepted: Option<Proposal>,
     },
     /// A refusal.
     Nack {
-        /// Of which number.
+        /// The refused number.
         number: Number,
         /// The highest number seen.
         seen: Number,
@@ -104,150 +129,194 @@ pub enum Decision {
     Chosen(ValueId),
     /// There is no majority.
     NoQuorum,
-    /// There is a rival.
+    /// A rival has this number.
     Conflict(Number),
 }
 
-/// Something that happened in the cluster.
-#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+/// The result of an append, with the count of phase 1 runs after the append.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct CountedAppend {
+    /// The result of `append`.
+    pub decision: Decision,
+    /// The result of `prepares`, or 0 if that method is not implemented.
+    pub prepares: u64,
+}
+
+/// A call to a role of the cluster, with its result.
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[allow(missing_docs, reason = "each variant describes its fields")]
 pub enum Event {
-    /// A proposer began a proposal. `None` if it returned no `Prepare`.
-    Began(RoleIndex, Option<Number>),
-    /// An acceptor was asked about a number, and answered.
-    Asked(RoleIndex, Number, Reply),
-    /// A proposer (first field) received the reply of an acceptor (second field).
-    Heard(RoleIndex, RoleIndex, Reply),
-    /// A call to `accept`: the proposer, its own value and the result.
-    Offered(RoleIndex, ValueId, Option<(Number, ValueId)>),
-    /// An acceptor was offered a value, and answered.
-    Voted(RoleIndex, Number, ValueId, Vote),
-    /// A learner, the first, heard that an acceptor accepted a value.
-    Told(RoleIndex, RoleIndex, Number, ValueId),
-    /// The result of a learner's `learned_value`.
-    Learned(RoleIndex, Option<ValueId>),
+    /// A proposer began a proposal. `number` is `None` if `prepare` returned no `Prepare`.
+    Began {
+        proposer: RoleIndex,
+        number: Option<Number>,
+    },
+    /// An acceptor received a `Prepare` for `number`, and answered.
+    Asked {
+        acceptor: RoleIndex,
+        number: Number,
+        reply: Reply,
+    },
+    /// A proposer received the reply of an acceptor.
+    Heard {
+        proposer: RoleIndex,
+        acceptor: RoleIndex,
+        reply: Reply,
+    },
+    /// A proposer's `accept` was called with the value `own`, and returned `offer`.
+    Offered {
+        proposer: RoleIndex,
+        own: ValueId,
+        offer: Option<Proposal>,
+    },
+    /// An acceptor received an `Accept` for `proposal`, and answered.
+    Voted {
+        acceptor: RoleIndex,
+        proposal: Proposal,
+        vote: Vote,
+    },
+    /// A learner heard that an acceptor has accepted `proposal`.
+    Told {
+        learner: RoleIndex,
+        acceptor: RoleIndex,
+        proposal: Proposal,
+    },
+    /// A learner's `learned_value` returned `value_id`.
+    Learned {
+        learner: RoleIndex,
+        value_id: Option<ValueId>,
+    },
 }
 
 /// The events of a step, in order.
 pub type Events = Vec<Event>;
 
 runner::protocol! {
-    /// Cluster events and calls to single roles. Roles are created on first use. Steps on a cluster
-    /// or engine that was never created do nothing, so shrinking keeps the step that creates it.
+    /// Events of the cluster, and calls to single roles and engines. Single roles are created on
+    /// first use. Steps on a cluster or an engine that was never created do nothing, so shrinking
+    /// keeps the step that creates it.
     pub trait Paxos {
-        /// A new cluster of one to seven acceptors.
-        fn cluster(acceptors: u8) => { lines::cluster(*acceptors) };
-        /// Sends a `Prepare`. It reaches `reach` at once, and the replies of `back` return at once.
-        /// Other messages stay in flight.
-        fn campaign(p: RoleIndex, reach: AcceptorSet, back: AcceptorSet) -> Events => { lines::campaign(*p, *reach, *back) };
-        /// Delivers the `Prepare` messages in flight to an acceptor.
-        fn prepares_arrive(p: RoleIndex, a: RoleIndex) -> Events => {
-            format!("// late prepares of {} arrive at a{a}", lines::name(*p))
+        /// Creates the cluster.
+        fn cluster(acceptors: usize) => { lines::cluster(*acceptors) };
+        /// Sends a `Prepare`, which arrives at the acceptors of `reach` at once. The replies of
+        /// `back` return at once too. Other messages stay in flight.
+        fn campaign(proposer: RoleIndex, reach: AcceptorSet, back: AcceptorSet) -> Events => {
+            lines::campaign(*proposer, *reach, *back)
         };
-        /// Delivers an acceptor's replies in flight or, if there are none, repeats the last.
-        fn replies_arrive(p: RoleIndex, a: RoleIndex) -> Events => {
-            format!("// answers of a{a} under way arrive at {}, or the last one again", lines::name(*p))
+        /// Delivers a proposer's `Prepare` messages in flight to an acceptor.
+        fn prepares_arrive(proposer: RoleIndex, acceptor: RoleIndex) -> Events => {
+            format!("// late prepares of {} arrive at a{acceptor}", lines::proposer_name(*proposer))
         };
-        /// Calls `accept` with a new value, if the proposer has campaigned. The message reaches
-        /// `reach` at once.
-        fn offer(p: RoleIndex, reach: AcceptorSet) -> Events => { lines::offer(*p, *reach) };
-        /// Delivers the `Accept` messages in flight to an acceptor.
-        fn offers_arrive(p: RoleIndex, a: RoleIndex) -> Events => {
-            format!("// late offers of {} arrive at a{a}", lines::name(*p))
+        /// Delivers an acceptor's replies in flight or, if there are none, repeats the last reply.
+        fn replies_arrive(proposer: RoleIndex, acceptor: RoleIndex) -> Events => {
+            let name = lines::proposer_name(*proposer);
+            format!("// answers of a{acceptor} under way arrive at {name}, or the last one again")
         };
-        /// A learner hears of all that an acceptor ever accepted, perhaps again.
-        fn notify(l: RoleIndex, a: RoleIndex) -> Events => { format!("// learner {} hears all that a{a} has accepted", l % LEARNERS) };
+        /// Calls `accept` with a new value, if the proposer has campaigned. The message arrives at
+        /// the acceptors of `reach` at once.
+        fn offer(proposer: RoleIndex, reach: AcceptorSet) -> Events => { lines::offer(*proposer, *reach) };
+        /// Delivers a proposer's `Accept` messages in flight to an acceptor.
+        fn offers_arrive(proposer: RoleIndex, acceptor: RoleIndex) -> Events => {
+            format!("// late offers of {} arrive at a{acceptor}", lines::proposer_name(*proposer))
+        };
+        /// Tells a learner of all that an acceptor has ever accepted, perhaps again.
+        fn notify(learner: RoleIndex, acceptor: RoleIndex) -> Events => {
+            format!("// learner {} hears all that a{acceptor} has accepted", learner % LEARNERS)
+        };
         /// Runs up to two uncontested attempts with `reach`, then informs both learners.
-        fn stabilize(p: RoleIndex, reach: AcceptorSet) -> Events => { lines::stabilize(*p, *reach) };
+        fn stabilize(proposer: RoleIndex, reach: AcceptorSet) -> Events => { lines::stabilize(*proposer, *reach) };
 
-        /// Compares two numbers.
+        /// Compares two numbers with `cmp`.
         fn compare(left: Number, right: Number) -> Order => "{left}.cmp(&{right})";
-        /// Applies `<` and `==`.
+        /// Compares two numbers with `<` and with `==`.
         fn operators(left: Number, right: Number) -> (bool, bool) => "{{ let (a, b) = ({left}, {right}); (a < b, a == b) }}";
 
-        /// An acceptor is asked about a number.
-        fn receive_prepare(a: Slot, number: Number) -> Reply => "acceptor{a}.receive_prepare({number})";
-        /// An acceptor is offered the value that goes with a number.
-        fn receive_accept(a: Slot, number: Number) -> Vote => {
-            format!("acceptor{a}.receive_accept({number}, {})", lines::value(value_for(*number)))
+        /// Hands a `Prepare` to the acceptor `id`.
+        fn receive_prepare(id: u64, number: Number) -> Reply => "acceptor{id}.receive_prepare({number})";
+        /// Hands the [proposal under](proposal_under) `number` to the acceptor `id`.
+        fn receive_accept(id: u64, number: Number) -> Vote => {
+            let value = lines::value(proposal_under(*number).value_id);
+            format!("acceptor{id}.receive_accept({number}, {value})")
         };
 
-        /// Begins a proposal. Returns `None` if the message is no `Prepare`.
-        fn prepare(p: Slot) -> Option<Number> => "proposer{p}.prepare()";
-        /// Delivers a promise for the proposal `age` before the current one, if it exists.
-        fn promise(p: Slot, from: u16, age: u8, accepted: Option<Number>) => {
-            lines::promise(*p, *from, *age, accepted.as_ref())
+        /// Begins a proposal of the proposer `id`. Returns `None` if the message is no `Prepare`.
+        fn prepare(id: u64) -> Option<Number> => "proposer{id}.prepare()";
+        /// Delivers a promise for the proposal `age` before the current proposal, if there is one.
+        /// The promise reports the [proposal under](proposal_under) `accepted`.
+        fn promise(id: u64, from: RoleIndex, age: usize, accepted: Option<Number>) => {
+            format!("proposer{id}.receive_promise({from}, {});", lines::promise(*age, *accepted))
         };
-        /// Delivers a `Nack`, if `seen` is higher than the refused number.
-        fn nack(p: Slot, from: u16, age: u8, seen: Number) => {
-            let message = format!("Phase1Message::Nack {{ proposal: {}, highest_seen: {seen} }}", lines::own(*age));
-            format!("proposer{p}.receive_promise({from}, {message});")
+        /// Delivers a `Nack` of the proposal `age` before the current proposal, if `seen` is higher
+        /// than the refused number.
+        fn nack(id: u64, from: RoleIndex, age: usize, seen: Number) => {
+            let refused = lines::own_number(*age);
+            let message = format!("Phase1Message::Nack {{ proposal: {refused}, highest_seen: {seen} }}");
+            format!("proposer{id}.receive_promise({from}, {message});")
         };
-        /// A proposer gets its own message.
-        fn echo(p: Slot, from: u16) => {
-            format!("proposer{p}.receive_promise({from}, Phase1Message::Prepare {{ proposal: {} }});", lines::own(0))
-        };
-        /// Whether a majority has promised.
-        fn quorum(p: Slot, total: u16) -> bool => "proposer{p}.has_promise_quorum({total})";
-        /// Phase 2a, with a value of its own.
-        fn accept(p: Slot, own: ValueId, total: u16) -> Option<(Number, ValueId)> => {
-            format!("proposer{p}.accept({}, {total})", lines::value(*own))
+        /// Hands a proposer its own `Prepare`.
+        fn echo(id: u64, from: RoleIndex) => "proposer{id}.receive_promise({from}, Phase1Message::Prepare {{ proposal: current }});";
+        /// Returns whether a majority has promised.
+        fn quorum(id: u64, total: usize) -> bool => "proposer{id}.has_promise_quorum({total})";
+        /// Runs phase 2a with the value `own`. Returns the proposal in the `Accept`.
+        fn accept(id: u64, own: ValueId, total: usize) -> Option<Proposal> => {
+            format!("proposer{id}.accept({}, {total})", lines::value(*own))
         };
 
-        /// A learner hears of an acceptance.
-        fn learn(l: Slot, number: Number, value_id: ValueId, from: u16) => {
-            format!("learner{l}.learn({number}, {}, {from});", lines::value(*value_id))
+        /// Tells the learner of an acceptance.
+        fn learn(number: Number, value_id: ValueId, from: RoleIndex) => {
+            format!("learner.learn({number}, {}, {from});", lines::value(*value_id))
         };
         /// Returns the learned value.
-        fn learned(l: Slot, total: u16) -> Option<ValueId> => "learner{l}.learned_value({total})";
+        fn learned(total: usize) -> Option<ValueId> => "learner.learned_value({total})";
 
-        /// A new instance, with two learners.
-        fn instance(i: Slot, proposer: u64, acceptors: u16) => "let mut instance{i} = PaxosInstance::new({proposer}, {acceptors}, 2);";
-        /// A new instance with any number of learners.
-        fn instance_with(i: Slot, proposer: u64, acceptors: u16, learners: u16) => "let mut instance{i} = PaxosInstance::new({proposer}, {acceptors}, {learners});";
-        /// An acceptor of an instance stops.
-        fn fail(i: Slot, acceptor: u16) => "instance{i}.fail_acceptor({acceptor});";
-        /// A value is proposed to an instance.
-        fn decide(i: Slot, value_id: ValueId) -> Decision => {
-            format!("instance{i}.propose({}).await", lines::value(*value_id))
+        /// Creates the instance.
+        fn instance(proposer: u64, acceptors: usize, learners: usize) => "let mut instance = PaxosInstance::new({proposer}, {acceptors}, {learners});";
+        /// Stops an acceptor of the instance.
+        fn fail(acceptor: RoleIndex) => "instance.fail_acceptor({acceptor});";
+        /// Proposes a value to the instance.
+        fn propose(value_id: ValueId) -> Decision => {
+            format!("instance.propose({}).await", lines::value(*value_id))
         };
 
-        /// A new log.
-        fn new_log(m: Slot, acceptors: u16) => "let mut log{m} = MultiPaxos::new({acceptors});";
-        /// Appends the next of the values 1, 2, 3 and so on.
-        fn append(m: Slot, leader: u64) -> Decision => "log{m}.append({leader}, values.next()).await // values are 1, 2, 3 and so on";
-        /// Appends a given value.
-        fn append_value(m: Slot, leader: u64, value_id: ValueId) -> Decision => { format!("log{m}.append({leader}, {}).await", lines::value(*value_id)) };
-        /// Appends a given value, then returns `prepares()` too, or 0 if that is not implemented.
-        fn append_and_count(m: Slot, leader: u64, value_id: ValueId) -> (Decision, u64) => {
-            format!("(log{m}.append({leader}, {}).await, log{m}.prepares())", lines::value(*value_id))
+        /// Creates the log.
+        fn new_log(acceptors: usize) => "let mut log = MultiPaxos::new({acceptors});";
+        /// Appends a value.
+        fn append(leader: u64, value_id: ValueId) -> Decision => {
+            format!("log.append({leader}, {}).await", lines::value(*value_id))
         };
-        /// The chosen values.
-        fn log(m: Slot) -> Vec<ValueId> => "log{m}.log()";
-        /// How often phase 1 was run.
-        fn prepares(m: Slot) -> u64 => "log{m}.prepares()";
-        /// An acceptor stops.
-        fn stop(m: Slot, acceptor: u16) => "log{m}.fail_acceptor({acceptor});";
-        /// Recovers an acceptor.
-        fn recover(m: Slot, acceptor: u16) => "log{m}.recover_acceptor({acceptor});";
+        /// Appends a value, and then reads `prepares` if that method is implemented.
+        fn append_and_count(leader: u64, value_id: ValueId) -> CountedAppend => {
+            format!("(log.append({leader}, {}).await, log.prepares())", lines::value(*value_id))
+        };
+        /// Returns the chosen values.
+        fn log() -> Vec<ValueId> => "log.log()";
+        /// Returns the count of phase 1 runs.
+        fn prepares() -> u64 => "log.prepares()";
+        /// Stops an acceptor of the log.
+        fn stop(acceptor: RoleIndex) => "log.fail_acceptor({acceptor});";
+        /// Recovers an acceptor of the log.
+        fn recover(acceptor: RoleIndex) => "log.recover_acceptor({acceptor});";
     }
     setup = created_roles;
 }
 
-/// Returns the declarations of the single roles that `script` uses.
+/// Returns the declarations of the single roles that `script` uses, each once.
 fn created_roles(script: &[Step]) -> Vec<String> {
-    let declaration = |step: &Step| match step {
-        Step::receive_prepare { a, .. } | Step::receive_accept { a, .. } => {
-            Some(format!("let mut acceptor{a} = Acceptor::new({a});"))
-        }
-        Step::prepare { p } | Step::quorum { p, .. } | Step::accept { p, .. } => {
-            Some(format!("let mut proposer{p} = Proposer::new({p});"))
-        }
-        Step::learn { l, .. } | Step::learned { l, .. } => Some(format!("let mut learner{l} = Learner::new({l});")),
-        _ => None,
-    };
-    BTreeSet::from_iter(script.iter().filter_map(declaration))
-        .into_iter()
-        .collect()
+    let mut declarations = BTreeSet::new();
+    for step in script {
+        let declaration = match step {
+            Step::receive_prepare { id, .. } | Step::receive_accept { id, .. } => {
+                format!("let mut acceptor{id} = Acceptor::new({id});")
+            }
+            Step::prepare { id } | Step::quorum { id, .. } | Step::accept { id, .. } => {
+                format!("let mut proposer{id} = Proposer::new({id});")
+            }
+            Step::learn { .. } | Step::learned { .. } => "let mut learner = Learner::new(0);".to_owned(),
+            _ => continue,
+        };
+        declarations.insert(declaration);
+    }
+    Vec::from_iter(declarations)
 }
 
 impl fmt::Display for Number {
@@ -263,35 +332,59 @@ impl fmt::Debug for Number {
     }
 }
 
+impl fmt::Debug for Proposal {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{} under {:?}", self.value_id, self.number)
+    }
+}
+
 impl fmt::Debug for Event {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Began(p, Some(number)) => write!(f, "{} prepares {number:?}", lines::name(*p)),
-            Self::Began(p, None) => write!(f, "{} does not prepare", lines::name(*p)),
-            Self::Asked(a, _, reply) => write!(f, "a{a}: {reply:?}"),
-            Self::Heard(p, a, _) => write!(f, "{} hears a{a}", lines::name(*p)),
-            Self::Offered(p, own, Some((number, value_id))) => {
-                write!(f, "{} wants {own}, offers {value_id} under {number:?}", lines::name(*p))
+            Self::Began { proposer, number } => match number {
+                Some(number) => write!(f, "p{proposer} prepares {number:?}"),
+                None => write!(f, "p{proposer} does not prepare"),
+            },
+            Self::Asked { acceptor, reply, .. } => write!(f, "a{acceptor}: {reply:?}"),
+            Self::Heard { proposer, acceptor, .. } => write!(f, "p{proposer} hears a{acceptor}"),
+            Self::Offered { proposer, own, offer } => match offer {
+                Some(proposal) => write!(f, "p{proposer} wants {own}, offers {proposal:?}"),
+                None => write!(f, "p{proposer} wants {own}, offers nothing"),
+            },
+            Self::Voted {
+                acceptor,
+                proposal,
+                vote,
+            } => write!(f, "a{acceptor}: {proposal:?}: {vote:?}"),
+            Self::Told {
+                learner,
+                acceptor,
+                proposal,
+            } => {
+                write!(f, "learner {learner} hears of {} at a{acceptor}", proposal.value_id)
             }
-            Self::Offered(p, own, None) => write!(f, "{} wants {own}, offers nothing", lines::name(*p)),
-            Self::Voted(a, number, value_id, vote) => write!(f, "a{a}: {value_id} under {number:?}: {vote:?}"),
-            Self::Told(l, a, _, value_id) => write!(f, "learner {l} hears of {value_id} at a{a}"),
-            Self::Learned(l, value_id) => write!(f, "learner {l} knows {value_id:?}"),
+            Self::Learned { learner, value_id } => write!(f, "learner {learner} knows {value_id:?}"),
         }
     }
 }
 
 /// Renders steps for reports.
 mod lines {
-    use super::{AcceptorSet, Number, PROPOSERS, RoleIndex, Slot, ValueId, value_for};
+    use super::{AcceptorSet, EMPTY, LONG, Number, PROPOSERS, RoleIndex, ValueId, cluster_size, is_in, proposal_under};
 
-    pub fn name(p: RoleIndex) -> String {
-        format!("p{}", p % PROPOSERS)
+    pub fn proposer_name(proposer: RoleIndex) -> String {
+        format!("p{}", proposer % PROPOSERS)
     }
 
-    fn names(reach: AcceptorSet) -> String {
-        let reached = (0..AcceptorSet::BITS as RoleIndex).filter(|place| reach >> place & 1 == 1);
-        let names: Vec<String> = reached.map(|place| format!("a{place}")).collect();
+    /// Lists the acceptors of `set`, as in "a0, a2".
+    fn acceptor_names(set: AcceptorSet) -> String {
+        let mut names = Vec::new();
+        for acceptor in 0..AcceptorSet::BITS as RoleIndex {
+            if is_in(acceptor, set) {
+                names.push(format!("a{acceptor}"));
+            }
+        }
+
         if names.is_empty() {
             "nobody".to_owned()
         } else {
@@ -299,58 +392,55 @@ mod lines {
         }
     }
 
-    pub fn cluster(acceptors: u8) -> String {
-        let count = acceptors.clamp(1, 7);
-        format!("// a cluster: total = {count} acceptors from a0, proposers p0 to p2, learners 0 and 1")
+    pub fn cluster(acceptors: usize) -> String {
+        let total = cluster_size(acceptors);
+        format!("// a cluster: total = {total} acceptors from a0, proposers p0 to p2, learners 0 and 1")
     }
 
-    pub fn campaign(p: RoleIndex, reach: AcceptorSet, back: AcceptorSet) -> String {
-        let (asked, heard) = (names(reach), names(reach & back));
-        format!("{}.prepare(); // reaches {asked}, hears {heard}", name(p))
+    pub fn campaign(proposer: RoleIndex, reach: AcceptorSet, back: AcceptorSet) -> String {
+        let name = proposer_name(proposer);
+        let asked = acceptor_names(reach);
+        let heard = acceptor_names(reach & back);
+        format!("{name}.prepare(); // reaches {asked}, hears {heard}")
     }
 
-    pub fn offer(p: RoleIndex, reach: AcceptorSet) -> String {
-        format!(
-            "{}.accept(own, total); // if it has prepared; reaches {}",
-            name(p),
-            names(reach)
-        )
+    pub fn offer(proposer: RoleIndex, reach: AcceptorSet) -> String {
+        let name = proposer_name(proposer);
+        let reached = acceptor_names(reach);
+        format!("{name}.accept(own, total); // if it has prepared; reaches {reached}")
     }
 
-    pub fn stabilize(p: RoleIndex, reach: AcceptorSet) -> String {
-        format!(
-            "// {} and {} can talk: it prepares and offers until a value is chosen",
-            name(p),
-            names(reach)
-        )
+    pub fn stabilize(proposer: RoleIndex, reach: AcceptorSet) -> String {
+        let name = proposer_name(proposer);
+        let reached = acceptor_names(reach);
+        format!("// {name} and {reached} can talk: it prepares and offers until a value is chosen")
     }
 
+    /// Renders a value as a Rust expression.
     pub fn value(value_id: ValueId) -> String {
         match value_id {
-            0 => "Value(vec![])".to_owned(),
-            super::LONG => format!("Value(vec![255; {value_id}])"),
+            EMPTY => "Value(vec![])".to_owned(),
+            LONG => format!("Value(vec![255; {value_id}])"),
             _ => format!("Value(b\"{value_id}\".to_vec())"),
         }
     }
 
-    /// The number of a proposal of one's own.
-    pub fn own(age: u8) -> String {
+    /// Names the number that a proposer used `age` proposals before its current proposal.
+    pub fn own_number(age: usize) -> String {
         match age {
             0 => "current".to_owned(),
             1 => "previous".to_owned(),
-            age => format!("earlier_by_{age}"),
+            _ => format!("earlier_by_{age}"),
         }
     }
 
-    pub fn promise(p: Slot, from: u16, age: u8, accepted: Option<&Number>) -> String {
+    /// Renders a promise for the proposal of this `age` as a Rust expression.
+    pub fn promise(age: usize, accepted: Option<Number>) -> String {
+        let promised = own_number(age);
         let accepted = match accepted {
-            Some(number) => format!("Some(({number}, {}))", value(value_for(*number))),
+            Some(number) => format!("Some(({number}, {}))", value(proposal_under(number).value_id)),
             None => "None".to_owned(),
         };
-        let message = format!(
-            "Phase1Message::Promise {{ proposal: {}, accepted: {accepted} }}",
-            own(age)
-        );
-        format!("proposer{p}.receive_promise({from}, {message});")
+        format!("Phase1Message::Promise {{ proposal: {promised}, accepted: {accepted} }}")
     }
 }

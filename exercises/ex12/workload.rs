@@ -5,7 +5,7 @@ use runner::Work;
 
 runner::workloads! { append }
 
-/// Appends `size` entries to a new log, one by one; the sum of what was chosen.
+/// Appends `size` entries to a new log, one by one, and returns the sum of the chosen entries.
 fn append(size: usize) -> Work {
     let runtime = runner::aio::Runtime::new(runner::aio::Flavor::CurrentThread);
     runner::work(move || {
@@ -20,7 +20,7 @@ fn append(size: usize) -> Work {
     })
 }
 
-/// The entry that was chosen.
+/// Returns the chosen entry, whose bytes are a little-endian number, or 0 if no entry was chosen.
 fn chosen(result: &ConsensusResult) -> u64 {
     match result {
         ConsensusResult::Chosen(Value(bytes)) => bytes.iter().rev().fold(0, |sum, byte| sum << 8 | u64::from(*byte)),

@@ -1,105 +1,108 @@
-//! Random schedules of a cluster, and iteration over their events.
+//! Agreement, validity and the invariants of each role, in clusters under random schedules.
 
-use ex12_protocol::{AcceptorSet, Event, PROPOSERS, Response, RoleIndex, Script, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation};
-use proptest::{
-    collection::vec,
-    prelude::*,
-    sample::{select, subsequence},
+use ex12_protocol::{AcceptorSet, Script, Step, steps::*};
+use judge::{PropertyRunner, Verdict, shrink};
+
+use crate::judge::histories::cluster::{set_of, settling_schedules};
+use crate::judge::histories::proposer::{Query, Shape, histories};
+use crate::judge::model::cluster::{Rule, obeys};
+use crate::judge::model::proposer;
+use crate::judge::{progress, search};
+
+/// The default number of schedules for a rule.
+const SCHEDULES: u32 = 96;
+/// The number of schedules for a rule whose violations are rare.
+const MANY_SCHEDULES: u32 = 320;
+
+/// Every kind of answer to one proposer, with more reports and duplicates than a schedule has.
+const ALL_ANSWERS: Shape = Shape {
+    acceptors: 2..=5,
+    proposals: 1..=3,
+    deliveries: 2..=8,
+    refusal: 0.2,
+    acceptance: 0.4,
+    lateness: 0.3,
+    echo: 0.0,
+    querying: 0.3,
+    query: Query::QuorumAndAccept,
 };
 
-use crate::judge::Mismatch;
-
-/// The default number of schedules for a property.
-pub const SCHEDULES: u32 = 128;
-/// The number of schedules for violations that are rare.
-pub const MANY_SCHEDULES: u32 = 384;
-
-/// Returns the number of acceptors that the driver creates for `acceptors`.
-pub fn size(acceptors: u8) -> usize {
-    usize::from(acceptors.clamp(1, 7))
+/// R9: two different values are never both accepted by a majority.
+pub fn at_most_one_value_is_chosen(property: &mut PropertyRunner<Script>) -> Verdict {
+    let verdict = check_schedules(property, MANY_SCHEDULES, Rule::Agreement);
+    let verdict = verdict.and_then(|| search::explore(property, Rule::Agreement));
+    property.require_progress(verdict, progress::cluster_accepts())
 }
 
-/// Runs schedules of clusters of three, four and five acceptors.
-pub fn check_schedules(
-    property: &mut PropertyRunner<Script>,
-    schedules: u32,
-    predicate: impl Fn(&Case<'_, Script>) -> Result<(), Violation>,
-) -> Verdict {
-    property
-        .cases(schedules)
-        .forall(schedule(select(vec![3, 4, 5])), predicate)
+/// R8, R9: a learner returns a value only if it has heard that a majority accepted it under one
+/// number.
+pub fn learners_learn_only_chosen_values(property: &mut PropertyRunner<Script>) -> Verdict {
+    let verdict = check_schedules(property, SCHEDULES, Rule::SafeLearning);
+    property.require_progress(verdict, progress::learner_learns())
 }
 
-/// Checks `predicate` on each event, given the number of acceptors.
-pub fn check_events(
-    case: &Case<'_, Script>,
-    mut predicate: impl FnMut(usize, &Event) -> Result<(), Mismatch>,
-) -> Result<(), Violation> {
-    let mut total = 0;
-    for (at, step, seen) in case.steps() {
-        if let Step::cluster { acceptors } = step {
-            total = size(*acceptors);
-        }
-        for event in events(seen) {
-            predicate(total, event).map_err(|(expected, actual)| Violation::new(at, expected, actual))?;
-        }
-    }
-    Ok(())
+/// R9: all learners learn the same value, and keep it.
+pub fn learners_never_disagree(property: &mut PropertyRunner<Script>) -> Verdict {
+    let verdict = check_schedules(property, MANY_SCHEDULES, Rule::LearnersAgree);
+    property.require_progress(verdict, progress::learner_learns())
 }
 
-/// Returns the events of a step.
-pub fn events(seen: &Response) -> &[Event] {
-    match seen {
-        Response::campaign(events)
-        | Response::prepares_arrive(events)
-        | Response::replies_arrive(events)
-        | Response::offer(events)
-        | Response::offers_arrive(events)
-        | Response::notify(events)
-        | Response::stabilize(events) => events,
-        _ => &[],
-    }
+/// R9: every value sent to acceptors or learned is one that a proposer wanted.
+pub fn only_proposed_values_are_sent_or_learned(property: &mut PropertyRunner<Script>) -> Verdict {
+    let verdict = check_schedules(property, SCHEDULES, Rule::Validity);
+    property.require_progress(verdict, progress::proposer_offers())
 }
 
-/// Generates successive proposals, mixed with rivals' steps and delayed messages.
-pub fn schedule(acceptors: impl Strategy<Value = u8>) -> impl Strategy<Value = Vec<Step>> {
-    acceptors.prop_flat_map(|acceptors| {
-        let attempts = vec(attempt(acceptors), 3..8);
-        attempts.prop_map(move |attempts| [vec![cluster(acceptors)], attempts.concat()].concat())
-    })
+/// R2, R3, R9: an acceptor never promises or accepts a number below one that it has already
+/// promised or accepted.
+pub fn acceptors_keep_their_promises(property: &mut PropertyRunner<Script>) -> Verdict {
+    let verdict = check_schedules(property, SCHEDULES, Rule::KeptPromises);
+    property.require_progress(verdict, progress::acceptor_promises_or_accepts())
 }
 
-/// Generates one proposer's phase 1 and a few later events, most often its phase 2.
-fn attempt(acceptors: u8) -> impl Strategy<Value = Vec<Step>> {
-    let back = prop_oneof![3 => Just(AcceptorSet::MAX), 2 => any::<AcceptorSet>()];
-    (0..PROPOSERS, reach(acceptors), back).prop_flat_map(move |(p, reach, back)| {
-        vec(event(acceptors, p), 1..5).prop_map(move |events| [vec![campaign(p, reach, back)], events].concat())
-    })
+/// R4, R9: a promise reports the acceptor's highest-numbered accepted value.
+pub fn promises_report_the_highest_accepted_proposal(property: &mut PropertyRunner<Script>) -> Verdict {
+    let verdict = check_schedules(property, SCHEDULES, Rule::TrueReports);
+    property.require_progress(verdict, progress::acceptor_promises())
 }
 
-/// Generates sets of acceptors. Minimal majorities overlap least, which exposes mistakes.
-fn reach(acceptors: u8) -> impl Strategy<Value = AcceptorSet> {
-    let all: AcceptorSet = (1 << acceptors) - 1;
-    prop_oneof![1 => Just(all), 1 => 0..=all, 4 => acceptor_set(acceptors, acceptors / 2 + 1)]
+/// R1, R9: proposal numbers are unique, and those of each proposer increase.
+pub fn proposal_numbers_are_unique_and_increase(property: &mut PropertyRunner<Script>) -> Verdict {
+    check_schedules(property, SCHEDULES, Rule::UniqueNumbers)
 }
 
-/// Generates a set of `count` acceptors.
-fn acceptor_set(acceptors: u8, count: u8) -> impl Strategy<Value = AcceptorSet> {
-    let indices: Vec<u8> = (0..acceptors).collect();
-    subsequence(indices, usize::from(count))
-        .prop_map(|indices| indices.iter().fold(0, |reach, index| reach | 1 << index))
+/// R7, R5, R9: a proposer sends `Accept` only after promises from a majority, with a value that
+/// those promises allow, and with one value for each number.
+pub fn proposers_send_only_safe_values(property: &mut PropertyRunner<Script>) -> Verdict {
+    let fixed = shrink::by_steps([own_report_beats_a_newer_report()]);
+
+    let verdict = property
+        .cases(MANY_SCHEDULES)
+        .forall(histories(ALL_ANSWERS), proposer::obeys(proposer::Rule::SafeOffer))
+        .and_then(|| check_schedules(property, MANY_SCHEDULES, Rule::SafeOffers))
+        .and_then(|| property.every(fixed, obeys(Rule::SafeOffers)));
+    property.require_progress(verdict, progress::proposer_offers())
 }
 
-fn event(acceptors: u8, p: RoleIndex) -> impl Strategy<Value = Step> {
-    prop_oneof![
-        4 => reach(acceptors).prop_map(move |reach| offer(p, reach)),
-        6 => acceptor_set(acceptors, 1).prop_map(move |reach| offer(p, reach)),
-        3 => (0..PROPOSERS, reach(acceptors)).prop_map(|(p, reach)| offer(p, reach)),
-        2 => (0..acceptors).prop_map(move |a| replies_arrive(p, a)),
-        2 => (0..PROPOSERS, 0..acceptors).prop_map(|(p, a)| replies_arrive(p, a)),
-        2 => (0..PROPOSERS, 0..acceptors).prop_map(|(p, a)| offers_arrive(p, a)),
-        1 => (0..PROPOSERS, 0..acceptors).prop_map(|(p, a)| prepares_arrive(p, a)),
-        2 => (0..acceptors).prop_map(|a| notify(1, a)),
+/// Enforces `rule` on this many random `schedules`.
+fn check_schedules(property: &mut PropertyRunner<Script>, schedules: u32, rule: Rule) -> Verdict {
+    property.cases(schedules).forall(settling_schedules(), obeys(rule))
+}
+
+/// Returns a schedule in which p0 hears of its own earlier value from a0, and from a1 of a newer
+/// value, which p1 has got chosen. Random schedules seldom get there.
+fn own_report_beats_a_newer_report() -> Vec<Step> {
+    const ALL_REPLY: AcceptorSet = AcceptorSet::MAX;
+
+    let first_majority = set_of(&[0, 1]);
+    let second_majority = set_of(&[1, 2]);
+    vec![
+        cluster(3),
+        campaign(0, first_majority, ALL_REPLY),
+        offer(0, set_of(&[0])),
+        campaign(1, second_majority, ALL_REPLY),
+        offer(1, second_majority),
+        campaign(0, first_majority, ALL_REPLY),
+        offer(0, first_majority),
     ]
 }

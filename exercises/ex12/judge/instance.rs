@@ -1,260 +1,146 @@
 //! Checks of a single Paxos instance whose acceptors may stop.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::ops::RangeInclusive;
 
-use ex12_protocol::{Decision, LONG, Response, Script, Slot, Step, ValueId, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation};
-use proptest::{collection::vec, prelude::*, sample::subsequence};
+use ex12_protocol::{EMPTY, LONG, Script, Step, ValueId, steps::*};
+use judge::{PropertyRunner, Verdict};
+use proptest::{collection::vec, prelude::*};
 
-use crate::judge::vacuity::About;
-use crate::judge::{PAST_64, PAST_U8, is_majority, slot};
+use crate::judge::histories::{acceptor_subsets, bare_majority, role_ids};
+use crate::judge::model::instance::{Rule, obeys};
+use crate::judge::{PAST_64, PAST_U8, progress};
+
+/// The number of learners in a script that is not about learners.
+const LEARNERS: usize = 2;
+/// The value that a fixed script proposes first.
+const VALUE: ValueId = 1;
+/// The value that a fixed script proposes second.
+const RIVAL_VALUE: ValueId = 2;
 
 /// R11: if a majority of acceptors is up, the first proposed value is chosen.
 pub fn propose_succeeds_with_a_majority(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = (slot(), 0..4_u64, 1..=7_u16, any::<ValueId>()).prop_flat_map(|(i, proposer, acceptors, value_id)| {
-        stopped(i, acceptors, 0, (acceptors - 1) / 2).prop_map(move |stopped| {
-            [
-                vec![instance(i, proposer, acceptors)],
-                stopped,
-                vec![decide(i, value_id)],
-            ]
-            .concat()
-        })
+    let scripts = (1..=7_usize).prop_flat_map(|total| {
+        let most_failures = total - bare_majority(total);
+        proposals_between(total, 0..=most_failures, LEARNERS..=LEARNERS)
     });
-    property
-        .cases(128)
-        .forall(prop_oneof![script, rival_values()], decides)
-        .and_then(|| {
-            let unusual = [(0, 0, 1), (1, 1, 0), (u64::MAX, 9, LONG)].map(|(id, learners, value_id)| {
-                vec![instance_with(0, id, 3, learners), decide(0, value_id), decide(0, 2)]
-            });
-            property.every(
-                [(PAST_64, PAST_64 / 2 - 1), (PAST_U8 + 1, PAST_U8 / 2)]
-                    .map(after_failures)
-                    .into_iter()
-                    .chain(unusual),
-                decides,
-            )
-        })
+
+    let acceptors_overflow_a_mask = after_failures(PAST_64, PAST_64 / 2 - 1);
+    let acceptors_overflow_a_counter = after_failures(PAST_U8 + 1, PAST_U8 / 2);
+    let decision_needs_a_learner = vec![instance(0, 3, 0), propose(VALUE), propose(RIVAL_VALUE)];
+    let empty_value_is_no_value = vec![instance(1, 3, 1), propose(EMPTY), propose(RIVAL_VALUE)];
+    let id_or_value_is_truncated = vec![instance(u64::MAX, 3, 9), propose(LONG), propose(RIVAL_VALUE)];
+    let fixed = [
+        acceptors_overflow_a_mask,
+        acceptors_overflow_a_counter,
+        decision_needs_a_learner,
+        empty_value_is_no_value,
+        id_or_value_is_truncated,
+    ];
+
+    let verdict = property.cases(128).forall(scripts, obeys(Rule::Exact));
+    verdict.and_then(|| property.every(fixed, obeys(Rule::Exact)))
 }
 
 /// R11: once a value is chosen, later proposals never return another one.
 pub fn chosen_value_never_changes(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = [1, 0, LONG].map(|first| {
-        let rivals = (0..5).flat_map(|acceptor| [decide(0, 10), fail(0, acceptor), decide(0, 2)]);
-        [instance(0, 0, 5), decide(0, first)]
-            .into_iter()
-            .chain(rivals)
-            .collect()
+    let scripts = (1..=5_usize).prop_flat_map(|total| proposals_between(total, 0..=total, 0..=5));
+    let long_value_is_truncated = vec![instance(0, 5, LEARNERS), propose(LONG), fail(0), propose(RIVAL_VALUE)];
+
+    let verdict = property.tolerating_panics(&edge_calls(), |property| {
+        let verdict = property.cases(160).forall(scripts, obeys(Rule::Safe));
+        verdict.and_then(|| property.every([long_value_is_truncated], obeys(Rule::Safe)))
     });
-
-    let verdict = property
-        .cases(96)
-        .forall(rival_values(), is_safe)
-        .and_then(|| property.tolerating_panics(&edge_calls(), |property| property.every(scripts.to_vec(), is_safe)))
-        .and_then(|| property.every_unless_panic(small_instances(), is_safe));
-    property.require_progress(verdict, About::Decisions.progress())
-}
-
-/// Returns the calls on which a panic does no harm: a proposal without any acceptor, and the failure
-/// of an acceptor that has already stopped.
-fn edge_calls() -> [Vec<Step>; 3] {
-    let fail_all = vec![fail(0, 0), fail(0, 1), fail(0, 2)];
-    let calls = [
-        fail_all.clone(),
-        [vec![decide(0, 1)], fail_all].concat(),
-        vec![fail(0, 0); 4],
-    ];
-    calls.map(|calls| [vec![instance(0, 0, 3)], calls, vec![decide(0, 2)]].concat())
-}
-
-/// Returns two proposals to each small instance, with or without learners, whose first acceptors
-/// have stopped.
-fn small_instances() -> Vec<Vec<Step>> {
-    let mut scripts = Vec::new();
-    for acceptors in 1..=4 {
-        for learners in [0, 1, 5] {
-            for failed in 0..=acceptors {
-                let mut script = vec![instance_with(0, 1, acceptors, learners)];
-                script.extend((0..failed).map(|acceptor| fail(0, acceptor)));
-                script.extend([decide(0, 1), decide(0, 2)]);
-                scripts.push(script);
-            }
-        }
-    }
-    scripts
-}
-
-/// Generates proposals of several values, between which a minority of acceptors stops.
-fn rival_values() -> impl Strategy<Value = Vec<Step>> {
-    (slot(), 3..=5_u16).prop_flat_map(|(i, acceptors)| {
-        let stopped = stopped(i, acceptors, 0, (acceptors - 1) / 2);
-        (stopped, vec(1..9_u64, 2..5)).prop_map(move |(stopped, values)| {
-            let mut stopping = stopped.into_iter();
-            let proposals = values
-                .into_iter()
-                .flat_map(|value_id| [Some(decide(i, value_id)), stopping.next()]);
-            let proposals: Vec<Step> = proposals.flatten().collect();
-            [vec![instance(i, 0, acceptors)], proposals].concat()
-        })
-    })
+    property.require_progress(verdict, progress::instance_chooses())
 }
 
 /// R11: nothing is chosen unless more than half of the acceptors are up.
 pub fn propose_fails_without_a_majority(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = (slot(), 1..=7_u16, 1..=2_usize).prop_flat_map(|(i, acceptors, times)| {
-        stopped(i, acceptors, acceptors.div_ceil(2), acceptors).prop_map(move |stopped| {
-            let proposals = vec![decide(i, 1), decide(i, 2)];
-            [
-                vec![instance(i, 0, acceptors)],
-                vec![stopped; times].concat(),
-                proposals,
-            ]
-            .concat()
-        })
+    let scripts = (1..=7_usize, 1..=2_usize, 0..=3_usize).prop_flat_map(|(total, repetitions, learners)| {
+        let lost_majority = failures(total, total.div_ceil(2)..=total);
+        lost_majority.prop_map(move |failures| two_proposals(total, learners, vec![failures; repetitions].concat()))
     });
-    let verdict = property.tolerating_panics(&edge_calls(), |property| property.cases(96).forall(script, is_safe));
-    property
-        .require_progress(verdict, About::Decisions.progress())
-        .and_then(|| {
-            property.every(
-                [(2, 1), (4, 2), (PAST_64, PAST_64 / 2), (PAST_U8 + 1, PAST_U8 / 2 + 1)]
-                    .map(after_failures)
-                    .to_vec(),
-                is_safe,
-            )
-        })
+    let acceptors_overflow_a_mask = after_failures(PAST_64, PAST_64 / 2);
+    let acceptors_overflow_a_counter = after_failures(PAST_U8 + 1, PAST_U8 / 2 + 1);
+    let fixed = [acceptors_overflow_a_mask, acceptors_overflow_a_counter];
+
+    let verdict = property.tolerating_panics(&edge_calls(), |property| {
+        property.cases(128).forall(scripts, obeys(Rule::Safe))
+    });
+    let verdict = verdict.and_then(|| property.every(fixed, obeys(Rule::Safe)));
+    property.require_progress(verdict, progress::instance_chooses())
 }
 
 /// R11: stopping a stopped or unknown acceptor changes nothing.
 pub fn failing_a_stopped_acceptor_changes_nothing(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = (slot(), 1..=5_u16).prop_flat_map(|(i, acceptors)| {
-        let unknown_failures = vec(
-            (acceptors..acceptors + 3).prop_map(move |acceptor_id| fail(i, acceptor_id)),
-            0..4,
-        );
-        let again = (stopped(i, acceptors, 0, acceptors), 1..4_usize);
-        let again = again.prop_map(|(stopped, times)| vec![stopped; times].concat());
-        (unknown_failures, again).prop_map(move |(unknown_failures, again)| {
-            let proposals = vec![decide(i, 3)];
-            [vec![instance(i, 0, acceptors)], unknown_failures, again, proposals].concat()
-        })
-    });
-    property.cases(96).forall(script, decides).and_then(|| {
-        property.every(
-            [1, 64, 256, u16::MAX]
-                .map(|unknown| vec![instance(0, 0, 1), fail(0, unknown), decide(0, 1)])
-                .to_vec(),
-            decides,
-        )
+    let scripts = (1..=5_usize).prop_flat_map(needless_failures);
+
+    let unknown_ids = [1, 64, 256, u16::MAX.into()];
+    let unknown_id_wraps_around = unknown_ids.map(|id| two_proposals(1, LEARNERS, vec![fail(id)]));
+
+    let verdict = property.cases(96).forall(scripts, obeys(Rule::Exact));
+    verdict.and_then(|| property.every(unknown_id_wraps_around, obeys(Rule::Exact)))
+}
+
+/// Returns the calls on which a panic does no harm: a proposal without any acceptor, without
+/// learners or with more learners than acceptors, and the failure of a stopped acceptor.
+fn edge_calls() -> [Vec<Step>; 6] {
+    let fail_all = vec![fail(0), fail(1), fail(2)];
+    let fail_all_after_a_choice = [vec![propose(VALUE)], fail_all.clone()].concat();
+    let fail_repeatedly = vec![fail(0); 4];
+    [
+        two_proposals(3, LEARNERS, fail_all),
+        two_proposals(3, LEARNERS, fail_all_after_a_choice),
+        two_proposals(3, LEARNERS, fail_repeatedly),
+        two_proposals(1, 5, Vec::new()),
+        two_proposals(3, 0, Vec::new()),
+        two_proposals(3, 0, vec![fail(0), fail(1)]),
+    ]
+}
+
+/// Generates failures of distinct acceptors in any order. `counts` limits the number of failures.
+fn failures(total: usize, counts: RangeInclusive<usize>) -> impl Strategy<Value = Vec<Step>> {
+    let acceptors = acceptor_subsets(total, counts).prop_shuffle();
+    acceptors.prop_map(|acceptors| acceptors.into_iter().map(fail).collect())
+}
+
+/// Generates an instance with `total` acceptors, and proposals of several values, which are
+/// shuffled with failures. A last proposal follows all failures.
+fn proposals_between(
+    total: usize,
+    failure_counts: RangeInclusive<usize>,
+    learner_counts: RangeInclusive<usize>,
+) -> impl Strategy<Value = Vec<Step>> {
+    let creation = (role_ids(), learner_counts).prop_map(move |(id, learners)| instance(id, total, learners));
+    let proposal = || prop_oneof![1 => Just(EMPTY), 4 => 1..9_u64].prop_map(propose);
+
+    let calls = (failures(total, failure_counts), vec(proposal(), 1..=4));
+    let calls = calls.prop_map(|(failures, proposals)| [failures, proposals].concat());
+
+    (creation, calls.prop_shuffle(), proposal())
+        .prop_map(|(creation, calls, last_proposal)| [vec![creation], calls, vec![last_proposal]].concat())
+}
+
+/// Generates failures of unknown acceptors and repeated failures, which precede two proposals.
+fn needless_failures(total: usize) -> impl Strategy<Value = Vec<Step>> {
+    let unknown = vec((total..total + 3).prop_map(fail), 0..4);
+
+    (unknown, failures(total, 0..=total), 1..=3_usize).prop_map(move |(unknown, known, repetitions)| {
+        let repeated = vec![known; repetitions].concat();
+        two_proposals(total, LEARNERS, [unknown, repeated].concat())
     })
 }
 
-/// Generates failures of `least` to `most` acceptors.
-fn stopped(i: Slot, acceptors: u16, least: u16, most: u16) -> impl Strategy<Value = Vec<Step>> {
-    let all: Vec<u16> = (0..acceptors).collect();
-    let some = subsequence(all, usize::from(least)..=usize::from(most)).prop_shuffle();
-    some.prop_map(move |some| some.into_iter().map(|acceptor| fail(i, acceptor)).collect())
+/// Returns two proposals to an instance of `total` acceptors, of which the last `failed` have
+/// stopped.
+fn after_failures(total: usize, failed: usize) -> Vec<Step> {
+    let failures = (total - failed..total).map(fail).collect();
+    two_proposals(total, LEARNERS, failures)
 }
 
-/// The model of an instance.
-struct Model {
-    acceptors: u16,
-    stopped: BTreeSet<u16>,
-    chosen: Option<ValueId>,
-    proposed: BTreeSet<ValueId>,
-}
-
-impl Model {
-    fn new(acceptors: u16) -> Self {
-        Self {
-            acceptors,
-            stopped: BTreeSet::new(),
-            chosen: None,
-            proposed: BTreeSet::new(),
-        }
-    }
-
-    fn has_majority(&self) -> bool {
-        let total = usize::from(self.acceptors);
-        is_majority(total - self.stopped.len(), total)
-    }
-
-    /// Returns whether an answer preserves agreement and validity. Every refusal does.
-    fn is_safe(&self, decision: Decision) -> bool {
-        match (decision, self.chosen) {
-            (Decision::Chosen(value_id), Some(first)) => value_id == first,
-            (Decision::Chosen(value_id), None) => self.has_majority() && self.proposed.contains(&value_id),
-            _ => true,
-        }
-    }
-
-    /// Returns whether an answer is one that the statement allows.
-    fn is_exact(&self, value_id: ValueId, decision: Decision) -> bool {
-        match decision {
-            Decision::Chosen(chosen) => self.is_safe(decision) && chosen == self.chosen.unwrap_or(value_id),
-            Decision::NoQuorum => !self.has_majority(),
-            Decision::Conflict(_) => false,
-        }
-    }
-}
-
-/// The property that every answer is one that the statement allows.
-fn decides(case: &Case<'_, Script>) -> Result<(), Violation> {
-    check_decisions(case, Model::is_exact)
-}
-
-/// The property that only a majority chooses, and only one proposed value.
-fn is_safe(case: &Case<'_, Script>) -> Result<(), Violation> {
-    check_decisions(case, |model, _, decision| model.is_safe(decision))
-}
-
-fn check_decisions(case: &Case<'_, Script>, permits: fn(&Model, ValueId, Decision) -> bool) -> Result<(), Violation> {
-    let mut instances = BTreeMap::<Slot, Model>::new();
-    for (at, step, seen) in case.steps() {
-        match (step, seen) {
-            // Only shrinking produces this invalid input.
-            (Step::instance { acceptors: 0, .. }, _) => return Ok(()),
-            (Step::instance { i, acceptors, .. } | Step::instance_with { i, acceptors, .. }, _) => {
-                instances.insert(*i, Model::new(*acceptors));
-            }
-            (Step::fail { i, acceptor }, _) => {
-                if let Some(known) = instances.get_mut(i)
-                    && *acceptor < known.acceptors
-                {
-                    known.stopped.insert(*acceptor);
-                }
-            }
-            (Step::decide { i, value_id }, Response::decide(decision)) => {
-                let Some(known) = instances.get_mut(i) else { continue };
-                known.proposed.insert(*value_id);
-                if !permits(known, *value_id, *decision) {
-                    return Err(match (known.has_majority(), known.chosen) {
-                        (true, first) => {
-                            Violation::wrong_value(at, Decision::Chosen(first.unwrap_or(*value_id)), decision)
-                        }
-                        (false, None) => Violation::wrong_value(at, Decision::NoQuorum, decision),
-                        (false, Some(first)) => {
-                            Violation::new(at, format!("NoQuorum or Chosen({first})"), format!("{decision:?}"))
-                        }
-                    });
-                }
-                if let Decision::Chosen(chosen) = decision {
-                    known.chosen = Some(*chosen);
-                }
-            }
-            _ => {}
-        }
-    }
-    Ok(())
-}
-
-/// Returns proposals to an instance whose last `failed` acceptors have stopped.
-fn after_failures((acceptors, failed): (u16, u16)) -> Vec<Step> {
-    let failures = (acceptors - failed..acceptors).map(|acceptor| fail(0, acceptor));
-    [instance(0, 1, acceptors)]
-        .into_iter()
-        .chain(failures)
-        .chain([decide(0, 1), decide(0, 2)])
-        .collect()
+/// Returns a script that creates an instance, takes the `earlier` steps, and proposes two values.
+fn two_proposals(acceptors: usize, learners: usize, earlier: Vec<Step>) -> Vec<Step> {
+    let mut script = vec![instance(1, acceptors, learners)];
+    script.extend(earlier);
+    script.extend([propose(VALUE), propose(RIVAL_VALUE)]);
+    script
 }

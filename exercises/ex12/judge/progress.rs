@@ -1,85 +1,138 @@
-//! Progress of a single proposer with a majority, after faults.
+//! Scripts without faults on which a role or an engine must have an effect. A role that never
+//! promises, proposes or learns would otherwise pass every safety property.
+//!
+//! Where possible, a script uses only one role.
 
-use std::collections::BTreeMap;
+use ex12_protocol::{Decision, Event, Number, Reply, Response, Script, Step, ValueId, Vote, steps::*};
+use judge::Progress;
 
-use ex12_protocol::{AcceptorSet, Event, RoleIndex, Script, Step, ValueId, Vote, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, with_suffix};
-use proptest::prelude::*;
+use crate::judge::histories::cluster::set_of;
+use crate::judge::model::cluster::events;
 
-use crate::judge::cluster::{events, schedule, size};
-use crate::judge::learner::Acceptances;
-use crate::judge::{Mismatch, is_majority, mismatch};
+/// The proposal number that acceptors and learners are told.
+const NUMBER: Number = Number { round: 1, proposer: 0 };
+/// The value that is proposed, learned, or appended first.
+const VALUE: ValueId = 1;
+/// The value that is appended second.
+const NEXT_VALUE: ValueId = 2;
+/// The number of acceptors.
+const TOTAL: usize = 3;
+/// The proposer that appends.
+const LEADER: u64 = 1;
 
-/// R10: after any schedule, a proposer that is alone with a majority has a value chosen and learned
-/// in two attempts.
-pub fn sole_proposer_with_a_majority_gets_a_value_chosen(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.cases(128).forall(
-        with_suffix(schedule(Just(3)), &[stabilize(0, 0b110)]),
-        reaches_agreement,
+/// Requires a new acceptor to promise.
+pub fn acceptor_promises() -> Progress<'static, Script> {
+    let script = [receive_prepare(0, NUMBER)];
+    Progress::new(&script, "a new acceptor does not promise this number", is_consent)
+}
+
+/// Requires a new acceptor to promise or to accept.
+pub fn acceptor_promises_or_accepts() -> Progress<'static, Script> {
+    let script = [receive_prepare(0, NUMBER), receive_accept(0, NUMBER)];
+    Progress::new(
+        &script,
+        "a new acceptor neither promises nor accepts this number",
+        is_consent,
     )
 }
 
-/// R10, R9: a proposer that is alone with three of five acceptors has a value chosen: the same one,
-/// if one was chosen before.
-pub fn later_proposer_recovers_the_chosen_value(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.cases(192).forall(
-        with_suffix(schedule(Just(5)), &[stabilize(1, 0b1_0110)]),
-        reaches_agreement,
+/// Returns whether `response` promises or accepts [`NUMBER`].
+fn is_consent(response: &Response) -> bool {
+    matches!(
+        response,
+        Response::receive_prepare(Reply::Promise { number: NUMBER, .. })
+            | Response::receive_accept(Vote::Accepted(NUMBER))
     )
 }
 
-/// The property that after `stabilize` every learner has a value, and that it is the one chosen
-/// before, if any.
-fn reaches_agreement(case: &Case<'_, Script>) -> Result<(), Violation> {
-    let mut votes = Acceptances::default();
-    let mut total = 0;
-    for (at, step, seen) in case.steps() {
-        match step {
-            Step::cluster { acceptors } => total = size(*acceptors),
-            // Shrinking can leave a cluster in which the set is not a majority.
-            Step::stabilize { reach, .. } if !is_majority(count_in_set(*reach, total), total) => return Ok(()),
-            Step::stabilize { .. } => {
-                let before = votes.chosen(total).first().copied();
-                return check_learners(events(seen), before)
-                    .map_err(|(expected, actual)| Violation::new(at, expected, actual));
-            }
-            _ => {}
-        }
-        for event in events(seen) {
-            if let Event::Voted(acceptor, number, value_id, Vote::Accepted(_)) = event {
-                votes.hear(*number, *value_id, *acceptor);
-            }
-        }
-    }
-    Ok(())
+/// Requires a proposer to have a quorum when all acceptors have promised.
+pub fn proposer_finds_a_quorum() -> Progress<'static, Script> {
+    let script = after_all_promises(quorum(0, TOTAL));
+    let has_quorum = |response: &Response| *response == Response::quorum(true);
+    Progress::new(
+        &script,
+        "all acceptors have promised, and there is no quorum",
+        has_quorum,
+    )
 }
 
-/// Counts the acceptors of a cluster of `total` that are in `reach`.
-fn count_in_set(reach: AcceptorSet, total: usize) -> usize {
-    (0..total).filter(|a| reach >> a & 1 == 1).count()
+/// Requires a proposer to send `Accept` when all acceptors have promised.
+pub fn proposer_offers() -> Progress<'static, Script> {
+    let script = after_all_promises(accept(0, VALUE, TOTAL));
+    let is_offer = |response: &Response| matches!(response, Response::accept(Some(_)));
+    Progress::new(
+        &script,
+        "all acceptors have promised, and `accept` returns no message",
+        is_offer,
+    )
 }
 
-fn check_learners(happened: &[Event], before: Option<ValueId>) -> Result<(), Mismatch> {
-    let mut known = BTreeMap::<RoleIndex, Option<ValueId>>::new();
-    for event in happened {
-        if let Event::Learned(learner, value_id) = event {
-            known.insert(*learner, *value_id);
-        }
-    }
-    if known.is_empty() {
-        return Err(mismatch("a value is chosen", "no acceptor accepts anything"));
-    }
-    for (learner, value_id) in &known {
-        match (value_id, before) {
-            (None, _) => return Err(mismatch(format!("learner {learner} has a value"), "None")),
-            (Some(value_id), Some(before)) if *value_id != before => {
-                return Err(mismatch(
-                    format!("value {before}, which was chosen before"),
-                    format!("learner {learner} returns {value_id}"),
-                ));
+/// Returns a script in which the proposer 0 gets a promise from every acceptor before `query`.
+fn after_all_promises(query: Step) -> Vec<Step> {
+    let mut script = vec![prepare(0)];
+    script.extend((0..TOTAL).map(|from| promise(0, from, 0, None)));
+    script.push(query);
+    script
+}
+
+/// Requires a learner to learn a value that all acceptors have accepted.
+pub fn learner_learns() -> Progress<'static, Script> {
+    let mut script = Vec::from_iter((0..TOTAL).map(|from| learn(NUMBER, VALUE, from)));
+    script.push(learned(TOTAL));
+
+    let has_learned = |response: &Response| *response == Response::learned(Some(VALUE));
+    Progress::new(
+        &script,
+        "all acceptors have accepted a value, and the learner has not learned it",
+        has_learned,
+    )
+}
+
+/// Requires an acceptor of a cluster to accept the proposal of an uncontested proposer.
+pub fn cluster_accepts() -> Progress<'static, Script> {
+    let script = [cluster(TOTAL), stabilize(0, set_of(&[0, 1, 2]))];
+    Progress::new(
+        &script,
+        "no message is lost, and no acceptor accepts a proposal",
+        has_acceptance,
+    )
+}
+
+fn has_acceptance(response: &Response) -> bool {
+    let is_acceptance = |event: &Event| {
+        matches!(
+            event,
+            Event::Voted {
+                vote: Vote::Accepted(_),
+                ..
             }
-            _ => {}
-        }
-    }
-    Ok(())
+        )
+    };
+    events(response).iter().any(is_acceptance)
+}
+
+/// Requires an instance to choose a value.
+pub fn instance_chooses() -> Progress<'static, Script> {
+    const LEARNERS: usize = 2;
+
+    let script = [instance(0, TOTAL, LEARNERS), propose(VALUE)];
+    let is_chosen = |response: &Response| matches!(response, Response::propose(Decision::Chosen(_)));
+    Progress::new(&script, "all acceptors run, and nothing is chosen", is_chosen)
+}
+
+/// Requires the first append to a log to return `Chosen`.
+pub fn append_succeeds() -> Progress<'static, Script> {
+    let script = [new_log(TOTAL), append(LEADER, VALUE)];
+    let is_chosen = |response: &Response| matches!(response, Response::append(Decision::Chosen(_)));
+    Progress::new(&script, "all acceptors run, and nothing is appended", is_chosen)
+}
+
+/// Requires a log to hold at least one of two appended values.
+pub fn log_grows() -> Progress<'static, Script> {
+    let script = [new_log(TOTAL), append(LEADER, VALUE), append(LEADER, NEXT_VALUE), log()];
+    let has_entry = |response: &Response| match response {
+        Response::log(entries) => entries.contains(&VALUE) || entries.contains(&NEXT_VALUE),
+        _ => false,
+    };
+    Progress::new(&script, "the log has none of the appended values", has_entry)
 }

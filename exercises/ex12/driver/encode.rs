@@ -1,0 +1,72 @@
+//! Converts the results of the API to the types of the protocol.
+
+use ex12::{ConsensusResult, Phase1Message, Phase2Message, ProposalNumber, Value};
+use ex12_protocol::{Decision, EMPTY, LONG, Number, Proposal, Reply, UNKNOWN, ValueId, Vote};
+
+use super::decode;
+
+pub(super) fn number(number: ProposalNumber) -> Number {
+    Number {
+        round: number.round,
+        proposer: number.proposer_id,
+    }
+}
+
+/// Returns the ID that stands for these bytes, or [`UNKNOWN`] if no ID does.
+pub(super) fn value(value: &Value) -> ValueId {
+    let bytes = &value.0;
+    if bytes.is_empty() {
+        return EMPTY;
+    }
+    if bytes.len() == LONG as usize && *bytes == decode::value(LONG).0 {
+        return LONG;
+    }
+
+    match std::str::from_utf8(bytes) {
+        Ok(digits) => digits.parse().unwrap_or(UNKNOWN),
+        Err(_) => UNKNOWN,
+    }
+}
+
+pub(super) fn proposal(proposal_number: ProposalNumber, proposed: &Value) -> Proposal {
+    Proposal {
+        number: number(proposal_number),
+        value_id: value(proposed),
+    }
+}
+
+pub(super) fn reply(message: &Phase1Message) -> Reply {
+    match message {
+        Phase1Message::Promise {
+            proposal: promised,
+            accepted,
+        } => Reply::Promise {
+            number: number(*promised),
+            accepted: accepted.as_ref().map(|(number, value)| proposal(*number, value)),
+        },
+        Phase1Message::Nack {
+            proposal: refused,
+            highest_seen,
+        } => Reply::Nack {
+            number: number(*refused),
+            seen: number(*highest_seen),
+        },
+        _ => Reply::WrongKind,
+    }
+}
+
+pub(super) fn vote(message: &Phase2Message) -> Vote {
+    match message {
+        Phase2Message::Accepted { proposal } => Vote::Accepted(number(*proposal)),
+        Phase2Message::Rejected { .. } => Vote::Rejected,
+        _ => Vote::WrongKind,
+    }
+}
+
+pub(super) fn decision(result: ConsensusResult) -> Decision {
+    match result {
+        ConsensusResult::Chosen(chosen) => Decision::Chosen(value(&chosen)),
+        ConsensusResult::NoQuorum => Decision::NoQuorum,
+        ConsensusResult::Conflict(rival) => Decision::Conflict(number(rival)),
+    }
+}

@@ -1,0 +1,117 @@
+//! The messages that a proposer has sent and received, and the offers that these make safe.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use ex12_protocol::{Number, Proposal, RoleIndex, ValueId};
+
+use super::{Mismatch, is_majority, mismatch};
+
+/// All that one proposer knows.
+#[derive(Default)]
+pub(super) struct Knowledge {
+    /// The number of the current proposal.
+    pub current: Option<Number>,
+    /// The report in each acceptor's promise for the current proposal.
+    pub promises: BTreeMap<RoleIndex, Option<Proposal>>,
+    /// The proposals that any promise has reported, or that the proposer has offered.
+    known_proposals: BTreeSet<Proposal>,
+    /// The value that the proposer has offered under each number.
+    offers: BTreeMap<Number, ValueId>,
+    /// The values with which `accept` was called.
+    own_values: BTreeSet<ValueId>,
+}
+
+impl Knowledge {
+    /// Records the start of a proposal.
+    pub fn begin(&mut self, number: Option<Number>) {
+        self.current = number;
+        self.promises.clear();
+    }
+
+    /// Records a promise for `number`, which reports `accepted`.
+    pub fn hear_promise(&mut self, from: RoleIndex, number: Number, accepted: Option<Proposal>) {
+        self.known_proposals.extend(accepted);
+        if self.current == Some(number) {
+            self.promises.insert(from, accepted);
+        }
+    }
+
+    /// Records that `accept` was called with `own`, and returned `offer`.
+    pub fn record_offer(&mut self, own: ValueId, offer: Option<Proposal>) {
+        self.own_values.insert(own);
+        if let Some(offer) = offer {
+            self.offers.entry(offer.number).or_insert(offer.value_id);
+            self.known_proposals.insert(offer);
+        }
+    }
+
+    pub fn has_quorum(&self, total: usize) -> bool {
+        is_majority(self.promises.len(), total)
+    }
+
+    /// Returns the highest proposal that a promise for the current proposal reports.
+    pub fn highest_report(&self) -> Option<Proposal> {
+        self.promises.values().flatten().max().copied()
+    }
+
+    /// Returns the requirement that an unsafe `Accept` would break now.
+    pub fn requirement_of_offer(&self, total: usize) -> &'static str {
+        if self.has_quorum(total) {
+            "R7: an `Accept` has the current number, and the one value that the promises allow."
+        } else {
+            "R5: a proposer sends `Accept` only after a majority has promised its current proposal."
+        }
+    }
+
+    /// Checks that `offer`, which `accept` has returned for the value `own`, is safe.
+    pub fn check_offer(&self, own: ValueId, total: usize, offer: Proposal) -> Result<(), Mismatch> {
+        let Proposal { number, value_id } = offer;
+
+        let expected = if let Some(&first_value) = self.offers.get(&number) {
+            if value_id == first_value {
+                return Ok(());
+            }
+            format!("value {first_value} again under {number:?}")
+        } else if self.current != Some(number) {
+            format!("the current number, {:?}", self.current)
+        } else if !self.has_quorum(total) {
+            format!("None, with {} promises from {total} acceptors", self.promises.len())
+        } else if self.allows_value(value_id, own, total) {
+            return Ok(());
+        } else if let Some(highest) = self.highest_report() {
+            format!(
+                "value {}, which a promise reports under {:?}",
+                highest.value_id, highest.number
+            )
+        } else {
+            format!("the proposer's own value, {own}")
+        };
+        mismatch(expected, format!("an Accept with value {offer:?}"))
+    }
+
+    /// Returns whether P2c ("Paxos Made Simple", section 2.2) lets a proposer with a quorum offer
+    /// `value_id`.
+    ///
+    /// Any majority of the promises will do, and the majority with the lowest reports allows most.
+    /// If that majority reports nothing, the proposer may offer a value of its own. It may also
+    /// offer the value of any known proposal that is not below the reports of that majority.
+    fn allows_value(&self, value_id: ValueId, own: ValueId, total: usize) -> bool {
+        let mut reports = Vec::from_iter(self.promises.values());
+        reports.sort_unstable();
+        let lowest_majority = &reports[..=total / 2];
+        let floor = lowest_majority
+            .iter()
+            .copied()
+            .flatten()
+            .map(|report| report.number)
+            .max();
+
+        let is_own = value_id == own || self.own_values.contains(&value_id);
+        if is_own && floor.is_none() {
+            return true;
+        }
+
+        let mut known = self.known_proposals.iter();
+        known.any(|proposal| proposal.value_id == value_id && Some(proposal.number) >= floor)
+    }
+}
