@@ -8,7 +8,7 @@ use ex17::{
     CrdtList, CrdtMap, CustomCrdt, GCounter, GSet, MVReg, MaxRegister, OpCrdt, Orswot, PNCounter, StateCrdt,
     VectorClock,
 };
-use ex17_protocol::{Datum, FIRST_EXTRA_ACTOR, Library, Slot, actor, counts_of, written};
+use ex17_protocol::{Datum, FIRST_EXTRA_ACTOR, Library, MAIN_ACTOR, Slot, actor, counts_of, written_value};
 use runner::collections::VecSet;
 use runner::sorting::sort;
 use slots::Slots;
@@ -28,7 +28,7 @@ pub struct Driver {
     registers: Slots<MVReg<String>>,
     maps: Slots<CrdtMap<Key, Notes>>,
     lists: Slots<CrdtList<u32>>,
-    commits: Slots<AutoCommit>,
+    auto_commits: Slots<AutoCommit>,
     documents: Slots<Automerge>,
 }
 
@@ -53,13 +53,18 @@ impl StateCrdt for Notes {
     }
 }
 
-/// Returns the constructor for a slot. Odd slots have a named actor.
-fn commit(c: Slot) -> fn() -> AutoCommit {
-    if c.is_multiple_of(2) {
+/// Returns the function that creates the `AutoCommit` of `slot`. Odd slots have a named actor.
+fn auto_commit_constructor(slot: Slot) -> fn() -> AutoCommit {
+    if slot.is_multiple_of(2) {
         AutoCommit::new
     } else {
         || AutoCommit::with_actor("somebody")
     }
+}
+
+/// Returns the key of the write with this `number`, if writes cycle through `keys` numbered keys.
+fn cycling_key(number: u32, keys: u32) -> String {
+    (number % keys.max(1)).to_string()
 }
 
 fn sorted<T: Ord>(values: impl IntoIterator<Item = T>) -> Vec<T> {
@@ -69,131 +74,136 @@ fn sorted<T: Ord>(values: impl IntoIterator<Item = T>) -> Vec<T> {
 }
 
 impl Library for Driver {
-    fn clock_inc(&mut self, k: Slot, actor: u64) {
-        self.clocks.get(k, VectorClock::new).inc(actor);
+    fn clock_inc(&mut self, slot: Slot, actor: u64) {
+        self.clocks.get_or_create(slot, VectorClock::new).inc(actor);
     }
 
-    fn clock_merge(&mut self, k: Slot, other: Slot) {
-        let other = self.clocks.get(other, VectorClock::new).clone();
-        self.clocks.get(k, VectorClock::new).merge(&other);
+    fn clock_merge(&mut self, slot: Slot, other: Slot) {
+        let other = self.clocks.get_or_create(other, VectorClock::new).clone();
+        self.clocks.get_or_create(slot, VectorClock::new).merge(&other);
     }
 
-    fn clock_copy(&mut self, k: Slot, copy: Slot) {
-        let clock = self.clocks.get(k, VectorClock::new).clone();
-        self.clocks.fill(copy, k, clock);
+    fn clock_copy(&mut self, slot: Slot, copy: Slot) {
+        let clock = self.clocks.get_or_create(slot, VectorClock::new).clone();
+        self.clocks.store_copy(copy, slot, clock);
     }
 
-    fn clock_get(&mut self, k: Slot, actor: u64) -> u64 {
-        self.clocks.get(k, VectorClock::new).get(&actor)
+    fn clock_get(&mut self, slot: Slot, actor: u64) -> u64 {
+        self.clocks.get_or_create(slot, VectorClock::new).get(&actor)
     }
 
-    fn clock_happens_before(&mut self, k: Slot, other: Slot) -> bool {
-        let other = self.clocks.get(other, VectorClock::new).clone();
-        self.clocks.get(k, VectorClock::new).happens_before(&other)
+    fn clock_happens_before(&mut self, slot: Slot, other: Slot) -> bool {
+        let other = self.clocks.get_or_create(other, VectorClock::new).clone();
+        self.clocks.get_or_create(slot, VectorClock::new).happens_before(&other)
     }
 
-    fn clock_equals(&mut self, k: Slot, other: Slot) -> bool {
-        let other = self.clocks.get(other, VectorClock::new).clone();
-        *self.clocks.get(k, VectorClock::new) == other
+    fn clock_equals(&mut self, slot: Slot, other: Slot) -> bool {
+        let other = self.clocks.get_or_create(other, VectorClock::new).clone();
+        *self.clocks.get_or_create(slot, VectorClock::new) == other
     }
 
-    fn gcounter_inc(&mut self, c: Slot, name: u8) {
-        if let Some(counter) = self.gcounters.writer(c, GCounter::new) {
-            counter.inc(actor(c, name));
+    fn gcounter_inc(&mut self, slot: Slot, actor_index: u8) {
+        if let Some(counter) = self.gcounters.writable(slot, GCounter::new) {
+            counter.inc(actor(slot, actor_index));
         }
     }
 
-    fn gcounter_apply(&mut self, c: Slot, actor: u64, count: u64) {
-        self.gcounters.get(c, GCounter::new).apply((actor, count));
+    fn gcounter_apply(&mut self, slot: Slot, actor: u64, count: u64) {
+        self.gcounters.get_or_create(slot, GCounter::new).apply((actor, count));
     }
 
-    fn gcounter_merge(&mut self, c: Slot, other: Slot) {
-        let other = self.gcounters.get(other, GCounter::new).clone();
-        self.gcounters.get(c, GCounter::new).merge(&other);
+    fn gcounter_merge(&mut self, slot: Slot, other: Slot) {
+        let other = self.gcounters.get_or_create(other, GCounter::new).clone();
+        self.gcounters.get_or_create(slot, GCounter::new).merge(&other);
     }
 
-    fn gcounter_copy(&mut self, c: Slot, copy: Slot) {
-        let state = self.gcounters.get(c, GCounter::new).clone();
-        self.gcounters.fill(copy, c, state);
+    fn gcounter_copy(&mut self, slot: Slot, copy: Slot) {
+        let state = self.gcounters.get_or_create(slot, GCounter::new).clone();
+        self.gcounters.store_copy(copy, slot, state);
     }
 
-    fn gcounter_read(&mut self, c: Slot) -> u64 {
-        self.gcounters.get(c, GCounter::new).read()
+    fn gcounter_read(&mut self, slot: Slot) -> u64 {
+        self.gcounters.get_or_create(slot, GCounter::new).read()
     }
 
-    fn pncounter_inc(&mut self, c: Slot, name: u8) {
-        if let Some(counter) = self.pncounters.writer(c, PNCounter::new) {
-            counter.inc(actor(c, name));
+    fn pncounter_inc(&mut self, slot: Slot, actor_index: u8) {
+        if let Some(counter) = self.pncounters.writable(slot, PNCounter::new) {
+            counter.inc(actor(slot, actor_index));
         }
     }
 
-    fn pncounter_dec(&mut self, c: Slot, name: u8) {
-        if let Some(counter) = self.pncounters.writer(c, PNCounter::new) {
-            counter.dec(actor(c, name));
+    fn pncounter_dec(&mut self, slot: Slot, actor_index: u8) {
+        if let Some(counter) = self.pncounters.writable(slot, PNCounter::new) {
+            counter.dec(actor(slot, actor_index));
         }
     }
 
-    fn pncounter_merge(&mut self, c: Slot, other: Slot) {
-        let other = self.pncounters.get(other, PNCounter::new).clone();
-        self.pncounters.get(c, PNCounter::new).merge(&other);
+    fn pncounter_merge(&mut self, slot: Slot, other: Slot) {
+        let other = self.pncounters.get_or_create(other, PNCounter::new).clone();
+        self.pncounters.get_or_create(slot, PNCounter::new).merge(&other);
     }
 
-    fn pncounter_copy(&mut self, c: Slot, copy: Slot) {
-        let state = self.pncounters.get(c, PNCounter::new).clone();
-        self.pncounters.fill(copy, c, state);
+    fn pncounter_copy(&mut self, slot: Slot, copy: Slot) {
+        let state = self.pncounters.get_or_create(slot, PNCounter::new).clone();
+        self.pncounters.store_copy(copy, slot, state);
     }
 
-    fn pncounter_read(&mut self, c: Slot) -> i64 {
-        self.pncounters.get(c, PNCounter::new).read()
+    fn pncounter_read(&mut self, slot: Slot) -> i64 {
+        self.pncounters.get_or_create(slot, PNCounter::new).read()
     }
 
-    fn gset_add(&mut self, c: Slot, value: String) {
-        if let Some(set) = self.gsets.writer(c, GSet::new) {
+    fn gset_add(&mut self, slot: Slot, value: String) {
+        if let Some(set) = self.gsets.writable(slot, GSet::new) {
             set.add(Key(value));
         }
     }
 
-    fn gset_apply(&mut self, c: Slot, value: String) {
-        self.gsets.get(c, GSet::new).apply(Key(value));
+    fn gset_apply(&mut self, slot: Slot, value: String) {
+        self.gsets.get_or_create(slot, GSet::new).apply(Key(value));
     }
 
-    fn gset_contains(&mut self, c: Slot, value: String) -> bool {
-        self.gsets.get(c, GSet::new).contains(&Key(value))
+    fn gset_contains(&mut self, slot: Slot, value: String) -> bool {
+        self.gsets.get_or_create(slot, GSet::new).contains(&Key(value))
     }
 
-    fn gset_values(&mut self, c: Slot) -> Vec<String> {
-        sorted(self.gsets.get(c, GSet::new).iter().map(|key| key.0.clone()))
+    fn gset_values(&mut self, slot: Slot) -> Vec<String> {
+        sorted(
+            self.gsets
+                .get_or_create(slot, GSet::new)
+                .iter()
+                .map(|key| key.0.clone()),
+        )
     }
 
-    fn gset_len(&mut self, c: Slot) -> u64 {
-        let len: usize = self.gsets.get(c, GSet::new).len();
+    fn gset_len(&mut self, slot: Slot) -> u64 {
+        let len: usize = self.gsets.get_or_create(slot, GSet::new).len();
         len as u64
     }
 
-    fn gset_merge(&mut self, c: Slot, other: Slot) {
-        let other = self.gsets.get(other, GSet::new).clone();
-        self.gsets.get(c, GSet::new).merge(&other);
+    fn gset_merge(&mut self, slot: Slot, other: Slot) {
+        let other = self.gsets.get_or_create(other, GSet::new).clone();
+        self.gsets.get_or_create(slot, GSet::new).merge(&other);
     }
 
-    fn gset_copy(&mut self, c: Slot, copy: Slot) {
-        let state = self.gsets.get(c, GSet::new).clone();
-        self.gsets.fill(copy, c, state);
+    fn gset_copy(&mut self, slot: Slot, copy: Slot) {
+        let state = self.gsets.get_or_create(slot, GSet::new).clone();
+        self.gsets.store_copy(copy, slot, state);
     }
 
-    fn orswot_add(&mut self, c: Slot, value: String, name: u8) {
-        if let Some(set) = self.orswots.writer(c, Orswot::new) {
-            set.add(Key(value), actor(c, name));
+    fn orswot_add(&mut self, slot: Slot, value: String, actor_index: u8) {
+        if let Some(set) = self.orswots.writable(slot, Orswot::new) {
+            set.add(Key(value), actor(slot, actor_index));
         }
     }
 
-    fn orswot_remove(&mut self, c: Slot, value: String) {
-        if let Some(set) = self.orswots.writer(c, Orswot::new) {
+    fn orswot_remove(&mut self, slot: Slot, value: String) {
+        if let Some(set) = self.orswots.writable(slot, Orswot::new) {
             set.remove(&Key(value));
         }
     }
 
-    fn orswot_try_remove(&mut self, c: Slot, value: String) {
-        let Some(set) = self.orswots.writer(c, Orswot::new) else {
+    fn orswot_try_remove(&mut self, slot: Slot, value: String) {
+        let Some(set) = self.orswots.writable(slot, Orswot::new) else {
             return;
         };
 
@@ -201,128 +211,153 @@ impl Library for Driver {
         if set.contains(&key) {
             set.remove(&key);
         } else {
+            // A panic on an absent element loses no data.
             let _ = catch_unwind(AssertUnwindSafe(|| set.remove(&key)));
         }
     }
 
-    fn orswot_contains(&mut self, c: Slot, value: String) -> bool {
-        self.orswots.get(c, Orswot::new).contains(&Key(value))
+    fn orswot_contains(&mut self, slot: Slot, value: String) -> bool {
+        self.orswots.get_or_create(slot, Orswot::new).contains(&Key(value))
     }
 
-    fn orswot_values(&mut self, c: Slot) -> Vec<String> {
-        sorted(self.orswots.get(c, Orswot::new).iter().map(|key| key.0.clone()))
+    fn orswot_values(&mut self, slot: Slot) -> Vec<String> {
+        sorted(
+            self.orswots
+                .get_or_create(slot, Orswot::new)
+                .iter()
+                .map(|key| key.0.clone()),
+        )
     }
 
-    fn orswot_merge(&mut self, c: Slot, other: Slot) {
-        let other = self.orswots.get(other, Orswot::new).clone();
-        self.orswots.get(c, Orswot::new).merge(&other);
+    fn orswot_merge(&mut self, slot: Slot, other: Slot) {
+        let other = self.orswots.get_or_create(other, Orswot::new).clone();
+        self.orswots.get_or_create(slot, Orswot::new).merge(&other);
     }
 
-    fn orswot_copy(&mut self, c: Slot, copy: Slot) {
-        let state = self.orswots.get(c, Orswot::new).clone();
-        self.orswots.fill(copy, c, state);
+    fn orswot_copy(&mut self, slot: Slot, copy: Slot) {
+        let state = self.orswots.get_or_create(slot, Orswot::new).clone();
+        self.orswots.store_copy(copy, slot, state);
     }
 
-    fn mvreg_set(&mut self, c: Slot, counts: Vec<(u64, u64)>) {
+    fn mvreg_set(&mut self, slot: Slot, counts: Vec<(u64, u64)>) {
         let mut clock = VectorClock::new();
         for (actor, count) in counts_of(&counts) {
-            (0..count).for_each(|_| clock.inc(actor));
+            for _ in 0..count {
+                clock.inc(actor);
+            }
         }
-        self.registers.get(c, MVReg::new).set(written(&counts), clock);
+        self.registers
+            .get_or_create(slot, MVReg::new)
+            .set(written_value(&counts), clock);
     }
 
-    fn mvreg_read(&mut self, c: Slot) -> Vec<String> {
-        sorted(self.registers.get(c, MVReg::new).read().into_iter().cloned())
+    fn mvreg_read(&mut self, slot: Slot) -> Vec<String> {
+        sorted(
+            self.registers
+                .get_or_create(slot, MVReg::new)
+                .read()
+                .into_iter()
+                .cloned(),
+        )
     }
 
-    fn mvreg_merge(&mut self, c: Slot, other: Slot) {
-        let other = self.registers.get(other, MVReg::new).clone();
-        self.registers.get(c, MVReg::new).merge(&other);
+    fn mvreg_merge(&mut self, slot: Slot, other: Slot) {
+        let other = self.registers.get_or_create(other, MVReg::new).clone();
+        self.registers.get_or_create(slot, MVReg::new).merge(&other);
     }
 
-    fn mvreg_copy(&mut self, c: Slot, copy: Slot) {
-        let state = self.registers.get(c, MVReg::new).clone();
-        self.registers.fill(copy, c, state);
+    fn mvreg_copy(&mut self, slot: Slot, copy: Slot) {
+        let state = self.registers.get_or_create(slot, MVReg::new).clone();
+        self.registers.store_copy(copy, slot, state);
     }
 
-    fn map_insert(&mut self, c: Slot, key: String, note: u32) {
-        self.maps
-            .get(c, CrdtMap::new)
-            .insert(Key(key), Notes(VecSet::from_iter([note])));
+    fn map_insert(&mut self, slot: Slot, key: String, note: u32) {
+        let notes = Notes(VecSet::from_iter([note]));
+        self.maps.get_or_create(slot, CrdtMap::new).insert(Key(key), notes);
     }
 
-    fn map_note(&mut self, c: Slot, key: String, note: u32) -> bool {
-        let notes: Option<&mut Notes> = self.maps.get(c, CrdtMap::new).get_mut(&Key(key));
-        notes.map(|notes| notes.0.insert(note)).is_some()
+    fn map_note(&mut self, slot: Slot, key: String, note: u32) -> bool {
+        let map = self.maps.get_or_create(slot, CrdtMap::new);
+        let Some(notes): Option<&mut Notes> = map.get_mut(&Key(key)) else {
+            return false;
+        };
+        notes.0.insert(note);
+        true
     }
 
-    fn map_get(&mut self, c: Slot, key: String) -> Option<Vec<u32>> {
-        let notes: Option<&Notes> = self.maps.get(c, CrdtMap::new).get(&Key(key));
+    fn map_get(&mut self, slot: Slot, key: String) -> Option<Vec<u32>> {
+        let notes: Option<&Notes> = self.maps.get_or_create(slot, CrdtMap::new).get(&Key(key));
         notes.map(|notes| notes.0.iter().copied().collect())
     }
 
-    fn map_keys(&mut self, c: Slot) -> Vec<String> {
-        sorted(self.maps.get(c, CrdtMap::new).keys().map(|key| key.0.clone()))
+    fn map_keys(&mut self, slot: Slot) -> Vec<String> {
+        sorted(
+            self.maps
+                .get_or_create(slot, CrdtMap::new)
+                .keys()
+                .map(|key| key.0.clone()),
+        )
     }
 
-    fn map_merge(&mut self, c: Slot, other: Slot) {
-        let other = self.maps.get(other, CrdtMap::new).clone();
-        self.maps.get(c, CrdtMap::new).merge(&other);
+    fn map_merge(&mut self, slot: Slot, other: Slot) {
+        let other = self.maps.get_or_create(other, CrdtMap::new).clone();
+        self.maps.get_or_create(slot, CrdtMap::new).merge(&other);
     }
 
-    fn map_copy(&mut self, c: Slot, copy: Slot) {
-        let state = self.maps.get(c, CrdtMap::new).clone();
-        self.maps.fill(copy, c, state);
+    fn map_copy(&mut self, slot: Slot, copy: Slot) {
+        let state = self.maps.get_or_create(slot, CrdtMap::new).clone();
+        self.maps.store_copy(copy, slot, state);
     }
 
-    fn list_insert(&mut self, c: Slot, index: usize, value: u32, name: u8) {
-        if let Some(list) = self.lists.writer(c, CrdtList::new) {
-            list.insert(index, value, actor(c, name));
+    fn list_insert(&mut self, slot: Slot, index: usize, value: u32, actor_index: u8) {
+        if let Some(list) = self.lists.writable(slot, CrdtList::new) {
+            list.insert(index, value, actor(slot, actor_index));
         }
     }
 
-    fn list_delete(&mut self, c: Slot, index: usize) {
-        if let Some(list) = self.lists.writer(c, CrdtList::new) {
+    fn list_delete(&mut self, slot: Slot, index: usize) {
+        if let Some(list) = self.lists.writable(slot, CrdtList::new) {
             list.delete(index);
         }
     }
 
-    fn list_insert_within(&mut self, c: Slot, index: usize, value: u32, name: u8) {
-        if let Some(list) = self.lists.writer(c, CrdtList::new) {
+    fn list_insert_within(&mut self, slot: Slot, index: usize, value: u32, actor_index: u8) {
+        if let Some(list) = self.lists.writable(slot, CrdtList::new) {
             let length = list.iter().count();
-            list.insert(index.min(length), value, actor(c, name));
+            list.insert(index.min(length), value, actor(slot, actor_index));
         }
     }
 
-    fn list_try_delete(&mut self, c: Slot, index: usize) {
-        let Some(list) = self.lists.writer(c, CrdtList::new) else {
+    fn list_try_delete(&mut self, slot: Slot, index: usize) {
+        let Some(list) = self.lists.writable(slot, CrdtList::new) else {
             return;
         };
 
         if index < list.iter().count() {
             list.delete(index);
         } else {
+            // A panic beyond the end loses no data.
             let _ = catch_unwind(AssertUnwindSafe(|| list.delete(index)));
         }
     }
 
-    fn list_values(&mut self, c: Slot) -> Vec<u32> {
-        self.lists.get(c, CrdtList::new).iter().copied().collect()
+    fn list_values(&mut self, slot: Slot) -> Vec<u32> {
+        self.lists.get_or_create(slot, CrdtList::new).iter().copied().collect()
     }
 
-    fn list_len(&mut self, c: Slot) -> u64 {
-        let len: usize = self.lists.get(c, CrdtList::new).len();
+    fn list_len(&mut self, slot: Slot) -> u64 {
+        let len: usize = self.lists.get_or_create(slot, CrdtList::new).len();
         len as u64
     }
 
-    fn list_merge(&mut self, c: Slot, other: Slot) {
-        let other = self.lists.get(other, CrdtList::new).clone();
-        self.lists.get(c, CrdtList::new).merge(&other);
+    fn list_merge(&mut self, slot: Slot, other: Slot) {
+        let other = self.lists.get_or_create(other, CrdtList::new).clone();
+        self.lists.get_or_create(slot, CrdtList::new).merge(&other);
     }
 
-    fn list_copy(&mut self, c: Slot, copy: Slot) {
-        let state = self.lists.get(c, CrdtList::new).clone();
-        self.lists.fill(copy, c, state);
+    fn list_copy(&mut self, slot: Slot, copy: Slot) {
+        let state = self.lists.get_or_create(slot, CrdtList::new).clone();
+        self.lists.store_copy(copy, slot, state);
     }
 
     fn max_apply(&mut self, numbers: Vec<i64>) -> i64 {
@@ -342,161 +377,215 @@ impl Library for Driver {
         <MaxRegister as CustomCrdt>::merge_states(&one, &other)
     }
 
-    fn commit_put(&mut self, c: Slot, key: String, value: i64) -> bool {
-        self.commits.get(c, commit(c)).put(&key, Value::Int(value)).is_ok()
+    fn commit_put(&mut self, slot: Slot, key: String, value: i64) -> bool {
+        self.auto_commits
+            .get_or_create(slot, auto_commit_constructor(slot))
+            .put(&key, Value::Int(value))
+            .is_ok()
     }
 
-    fn commit_get(&mut self, c: Slot, key: String) -> Option<i64> {
-        match self.commits.get(c, commit(c)).get(&key) {
+    fn commit_get(&mut self, slot: Slot, key: String) -> Option<i64> {
+        match self
+            .auto_commits
+            .get_or_create(slot, auto_commit_constructor(slot))
+            .get(&key)
+        {
             Some(Value::Int(value)) => Some(*value),
             _ => None,
         }
     }
 
-    fn commit_keys(&mut self, c: Slot) -> Vec<String> {
-        sorted(self.commits.get(c, commit(c)).keys().cloned())
+    fn commit_keys(&mut self, slot: Slot) -> Vec<String> {
+        sorted(
+            self.auto_commits
+                .get_or_create(slot, auto_commit_constructor(slot))
+                .keys()
+                .cloned(),
+        )
     }
 
-    fn commit_hold(&mut self, c: Slot, key: String, value: Datum) -> Option<Datum> {
-        let document = self.commits.get(c, commit(c));
+    fn commit_hold(&mut self, slot: Slot, key: String, value: Datum) -> Option<Datum> {
+        let document = self.auto_commits.get_or_create(slot, auto_commit_constructor(slot));
         document.put(&key, value_of(value)).ok()?;
         document.get(&key).map(datum_of)
     }
 
-    fn document_put(&mut self, c: Slot, key: String, value: u32) {
-        if let Some(document) = self.documents.writer(c, Automerge::new) {
+    fn document_put(&mut self, slot: Slot, key: String, value: u32) {
+        if let Some(document) = self.documents.writable(slot, Automerge::new) {
             document.put(&key, Value::Int(i64::from(value)));
         }
     }
 
-    fn document_get(&mut self, c: Slot, key: String) -> Option<u32> {
-        match self.documents.get(c, Automerge::new).get(&key) {
+    fn document_get(&mut self, slot: Slot, key: String) -> Option<u32> {
+        match self.documents.get_or_create(slot, Automerge::new).get(&key) {
             Some(Value::Int(value)) => u32::try_from(*value).ok(),
             _ => None,
         }
     }
 
-    fn document_hold(&mut self, c: Slot, key: String, value: Datum) {
-        if let Some(document) = self.documents.writer(c, Automerge::new) {
+    fn document_hold(&mut self, slot: Slot, key: String, value: Datum) {
+        if let Some(document) = self.documents.writable(slot, Automerge::new) {
             document.put(&key, value_of(value));
         }
     }
 
-    fn document_held(&mut self, c: Slot, key: String) -> Option<Datum> {
-        self.documents.get(c, Automerge::new).get(&key).map(datum_of)
+    fn document_held(&mut self, slot: Slot, key: String) -> Option<Datum> {
+        self.documents
+            .get_or_create(slot, Automerge::new)
+            .get(&key)
+            .map(datum_of)
     }
 
     fn document_relay(&mut self, rounds: u16) -> u16 {
-        let (mut a, mut b) = (Automerge::new(), Automerge::new());
-        let mut seen = 0;
+        let mut writer = Automerge::new();
+        let mut reader = Automerge::new();
+
+        let mut rounds_won = 0;
         for round in 0..rounds {
-            mem::swap(&mut a, &mut b);
-            a.put("x", Value::Int(i64::from(round)));
-            b.merge(&a);
-            seen += u16::from(matches!(b.get("x"), Some(Value::Int(value)) if *value == i64::from(round)));
+            mem::swap(&mut writer, &mut reader);
+            let number = i64::from(round);
+            writer.put("x", Value::Int(number));
+            reader.merge(&writer);
+
+            let shows_the_write = matches!(reader.get("x"), Some(Value::Int(shown)) if *shown == number);
+            if shows_the_write {
+                rounds_won += 1;
+            }
         }
-        seen
+        rounds_won
     }
 
-    fn document_merge(&mut self, c: Slot, other: Slot) {
-        let other = self.documents.get(other, Automerge::new).clone();
-        self.documents.get(c, Automerge::new).merge(&other);
+    fn document_merge(&mut self, slot: Slot, other: Slot) {
+        let other = self.documents.get_or_create(other, Automerge::new).clone();
+        self.documents.get_or_create(slot, Automerge::new).merge(&other);
     }
 
-    fn document_copy(&mut self, c: Slot, copy: Slot) {
-        let state = self.documents.get(c, Automerge::new).clone();
-        self.documents.fill(copy, c, state);
+    fn document_copy(&mut self, slot: Slot, copy: Slot) {
+        let state = self.documents.get_or_create(slot, Automerge::new).clone();
+        self.documents.store_copy(copy, slot, state);
     }
 
-    fn clock_inc_many(&mut self, k: Slot, actors: u64, rounds: u32) {
-        let clock = self.clocks.get(k, VectorClock::new);
+    fn clock_inc_many(&mut self, slot: Slot, actors: u64, rounds: u32) {
+        let clock = self.clocks.get_or_create(slot, VectorClock::new);
         for actor in 0..actors {
-            (0..rounds).for_each(|_| clock.inc(actor));
+            for _ in 0..rounds {
+                clock.inc(actor);
+            }
         }
     }
 
-    fn gcounter_inc_many(&mut self, c: Slot, count: u32) {
-        if let Some(counter) = self.gcounters.writer(c, GCounter::new) {
-            let actor = actor(c, 0);
-            (0..count).for_each(|_| counter.inc(actor));
+    fn gcounter_inc_many(&mut self, slot: Slot, count: u32) {
+        if let Some(counter) = self.gcounters.writable(slot, GCounter::new) {
+            let actor = actor(slot, MAIN_ACTOR);
+            for _ in 0..count {
+                counter.inc(actor);
+            }
         }
     }
 
-    fn pncounter_dec_many(&mut self, c: Slot, count: u32) {
-        if let Some(counter) = self.pncounters.writer(c, PNCounter::new) {
-            let actor = actor(c, 0);
-            (0..count).for_each(|_| counter.dec(actor));
+    fn pncounter_dec_many(&mut self, slot: Slot, count: u32) {
+        if let Some(counter) = self.pncounters.writable(slot, PNCounter::new) {
+            let actor = actor(slot, MAIN_ACTOR);
+            for _ in 0..count {
+                counter.dec(actor);
+            }
         }
     }
 
-    fn gcounter_inc_actors(&mut self, c: Slot, count: u32) {
-        if let Some(counter) = self.gcounters.writer(c, GCounter::new) {
-            (0..count).for_each(|i| counter.inc(FIRST_EXTRA_ACTOR + u64::from(i)));
+    fn gcounter_inc_actors(&mut self, slot: Slot, count: u32) {
+        if let Some(counter) = self.gcounters.writable(slot, GCounter::new) {
+            for number in 0..count {
+                counter.inc(FIRST_EXTRA_ACTOR + u64::from(number));
+            }
         }
     }
 
-    fn pncounter_dec_actors(&mut self, c: Slot, count: u32) {
-        if let Some(counter) = self.pncounters.writer(c, PNCounter::new) {
-            (0..count).for_each(|i| counter.dec(FIRST_EXTRA_ACTOR + u64::from(i)));
+    fn pncounter_dec_actors(&mut self, slot: Slot, count: u32) {
+        if let Some(counter) = self.pncounters.writable(slot, PNCounter::new) {
+            for number in 0..count {
+                counter.dec(FIRST_EXTRA_ACTOR + u64::from(number));
+            }
         }
     }
 
-    fn gset_add_many(&mut self, c: Slot, count: u32) {
-        (0..count).for_each(|i| self.gset_add(c, i.to_string()));
-    }
-
-    fn orswot_add_many(&mut self, c: Slot, count: u32) {
-        (0..count).for_each(|i| self.orswot_add(c, i.to_string(), 0));
-    }
-
-    fn orswot_remove_many(&mut self, c: Slot, count: u32) {
-        (0..count).for_each(|i| self.orswot_remove(c, i.to_string()));
-    }
-
-    fn orswot_add_and_remove_many(&mut self, c: Slot, count: u32) {
-        for i in 0..count {
-            self.orswot_add(c, format!("x{i}"), 0);
-            self.orswot_remove(c, format!("x{i}"));
+    fn gset_add_many(&mut self, slot: Slot, count: u32) {
+        for number in 0..count {
+            self.gset_add(slot, number.to_string());
         }
     }
 
-    fn gset_count(&mut self, c: Slot, count: u32) -> usize {
-        (0..count).filter(|i| self.gset_contains(c, i.to_string())).count()
+    fn orswot_add_many(&mut self, slot: Slot, count: u32) {
+        for number in 0..count {
+            self.orswot_add(slot, number.to_string(), MAIN_ACTOR);
+        }
     }
 
-    fn orswot_count(&mut self, c: Slot, count: u32) -> usize {
-        (0..count).filter(|i| self.orswot_contains(c, i.to_string())).count()
+    fn orswot_remove_many(&mut self, slot: Slot, count: u32) {
+        for number in 0..count {
+            self.orswot_remove(slot, number.to_string());
+        }
     }
 
-    fn map_count(&mut self, c: Slot, count: u32) -> usize {
-        (0..count).filter_map(|i| self.map_get(c, i.to_string())).count()
+    fn orswot_add_and_remove_many(&mut self, slot: Slot, count: u32) {
+        for number in 0..count {
+            self.orswot_add(slot, format!("x{number}"), MAIN_ACTOR);
+            self.orswot_remove(slot, format!("x{number}"));
+        }
     }
 
-    fn map_insert_many(&mut self, c: Slot, count: u32) {
-        (0..count).for_each(|i| self.map_insert(c, i.to_string(), c.into()));
+    fn gset_count(&mut self, slot: Slot, count: u32) -> usize {
+        (0..count)
+            .filter(|number| self.gset_contains(slot, number.to_string()))
+            .count()
     }
 
-    fn list_insert_many(&mut self, c: Slot, index: usize, count: u32) {
-        (0..count).for_each(|i| self.list_insert(c, index, i, 0));
+    fn orswot_count(&mut self, slot: Slot, count: u32) -> usize {
+        (0..count)
+            .filter(|number| self.orswot_contains(slot, number.to_string()))
+            .count()
     }
 
-    fn list_delete_many(&mut self, c: Slot, count: u32) {
-        (0..count).for_each(|_| self.list_delete(c, 0));
+    fn map_count(&mut self, slot: Slot, count: u32) -> usize {
+        (0..count)
+            .filter_map(|number| self.map_get(slot, number.to_string()))
+            .count()
     }
 
-    fn commit_put_many(&mut self, c: Slot, count: u32, keys: u32) -> bool {
-        (0..count).all(|i| self.commit_put(c, (i % keys.max(1)).to_string(), i.into()))
+    fn map_insert_many(&mut self, slot: Slot, count: u32) {
+        for number in 0..count {
+            self.map_insert(slot, number.to_string(), slot.into());
+        }
     }
 
-    fn document_put_many(&mut self, c: Slot, count: u32, keys: u32) {
-        (0..count).for_each(|i| self.document_put(c, (i % keys.max(1)).to_string(), i));
+    fn list_insert_many(&mut self, slot: Slot, index: usize, count: u32) {
+        for number in 0..count {
+            self.list_insert(slot, index, number, MAIN_ACTOR);
+        }
     }
 
-    fn document_count(&mut self, c: Slot, count: u32) -> usize {
-        (0..count).filter_map(|i| self.document_get(c, i.to_string())).count()
+    fn list_delete_many(&mut self, slot: Slot, count: u32) {
+        for _ in 0..count {
+            self.list_delete(slot, 0);
+        }
     }
 
-    fn document_default(&mut self, c: Slot) {
-        self.documents.get(c, Automerge::default);
+    fn commit_put_many(&mut self, slot: Slot, count: u32, keys: u32) -> bool {
+        (0..count).all(|number| self.commit_put(slot, cycling_key(number, keys), number.into()))
+    }
+
+    fn document_put_many(&mut self, slot: Slot, count: u32, keys: u32) {
+        for number in 0..count {
+            self.document_put(slot, cycling_key(number, keys), number);
+        }
+    }
+
+    fn document_count(&mut self, slot: Slot, count: u32) -> usize {
+        (0..count)
+            .filter_map(|number| self.document_get(slot, number.to_string()))
+            .count()
+    }
+
+    fn document_default(&mut self, slot: Slot) {
+        self.documents.get_or_create(slot, Automerge::default);
     }
 }

@@ -7,23 +7,34 @@
 //!
 //! `notes.md` lists the designs that must pass.
 
+mod auto_commit;
 mod bursts;
+mod clock_order;
 mod clocks;
 mod counters;
 mod document_cases;
+mod document_values;
 mod documents;
 mod gset;
 mod list;
+mod list_merge;
+mod list_model;
 mod map;
 mod orswot;
 mod register;
+mod register_model;
 mod traits;
 
-use ex17_protocol::{SIMILAR, Script, Slot};
+use std::ops::Range;
+
+use ex17_protocol::{SIMILAR, Script, Slot, Step};
+use judge::Case;
 use judge::replicas::histories::Histories;
+use judge::replicas::traffic::MESSAGES;
 
 judge::main!(crate::driver::Driver);
 
+/// The histories of writes, removals and merges that every replicated type goes through.
 const HISTORIES: Histories = Histories { similar: SIMILAR };
 
 /// In a fixed script, the replica that writes first.
@@ -33,5 +44,30 @@ const READER: Slot = 1;
 /// A replica that hears of the writes only through another one.
 const THIRD: Slot = 2;
 
+/// The replicas of scripts that do not merge. A second replica shows state that is shared by
+/// mistake.
+const TWO_REPLICAS: Range<Slot> = 0..2;
+/// The indices of the two actors as which each replica writes.
+const ACTOR_INDICES: Range<u8> = 0..2;
+
 /// More actors, elements or keys than a table of 1,024 entries holds.
 const MANY: u32 = 1030;
+
+/// Returns whether the script copies states only into the slots of messages, and writes only to the
+/// slots of replicas. Shrinking can break this rule, on which the models rely.
+fn keeps_messages_apart(case: &Case<'_, Script>) -> bool {
+    let is_message = |slot: &Slot| *slot >= MESSAGES.start;
+
+    case.steps().all(|(_, step, _)| match step {
+        Step::orswot_copy { copy, .. } | Step::list_copy { copy, .. } | Step::document_copy { copy, .. } => {
+            is_message(copy)
+        }
+        Step::orswot_add { slot, .. }
+        | Step::orswot_try_remove { slot, .. }
+        | Step::list_insert_within { slot, .. }
+        | Step::list_try_delete { slot, .. }
+        | Step::document_put { slot, .. }
+        | Step::document_hold { slot, .. } => !is_message(slot),
+        _ => true,
+    })
+}

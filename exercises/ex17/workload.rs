@@ -5,15 +5,21 @@ use runner::Work;
 
 runner::workloads! { merge_sets, merge_after_removals }
 
-/// A replica merges the state of another. Each has added `size` values, half of them in both; each
-/// has observed the other before, and removed something since.
+/// The actor of the set that merges.
+const RECEIVER: u64 = 1;
+/// The actor of the set that is merged.
+const SENDER: u64 = 2;
+
+/// Measures a merge of two sets of about `size` values, half of which are in both. Both sets have
+/// concurrently removed some values of their common history.
 fn merge_sets(size: usize) -> Work {
     let mut receiver = Orswot::new();
     for value in 0..size {
-        receiver.add(value, 1);
+        receiver.add(value, RECEIVER);
     }
     let mut sender = Orswot::new();
     sender.merge(&receiver);
+
     for value in 0..size / 2 {
         match value % 4 {
             0 => receiver.remove(&value),
@@ -22,34 +28,38 @@ fn merge_sets(size: usize) -> Work {
         }
     }
     for value in size / 2..size * 3 / 2 {
-        sender.add(value, 2);
+        sender.add(value, SENDER);
     }
-    let asked = [0, 1, 2, size / 2, size, size * 3 / 2 - 1];
-    runner::work(move || {
-        let mut receiver = receiver.clone();
-        receiver.merge(&sender);
-        asked.iter().map(|value| u64::from(receiver.contains(value))).sum()
-    })
+
+    let queries = [0, 1, 2, size / 2, size, size * 3 / 2 - 1];
+    runner::work(move || merge_and_count(&receiver, &sender, &queries))
 }
 
-/// A replica merges the state of another. Each of `size` values was added and removed again, which
-/// both have observed; sixteen are left.
+/// Measures a merge of two small sets, which have both observed the addition and the removal of
+/// `size` other values.
 fn merge_after_removals(size: usize) -> Work {
+    const REMAINING: usize = 16;
+
     let mut receiver = Orswot::new();
     for value in 0..size {
-        receiver.add(value, 1);
+        receiver.add(value, RECEIVER);
         receiver.remove(&value);
     }
-    for value in size..size + 16 {
-        receiver.add(value, 1);
+    for value in size..size + REMAINING {
+        receiver.add(value, RECEIVER);
     }
+
     let mut sender = Orswot::new();
     sender.merge(&receiver);
-    sender.add(size, 2);
-    let asked = [0, size / 2, size, size + 15];
-    runner::work(move || {
-        let mut receiver = receiver.clone();
-        receiver.merge(&sender);
-        asked.iter().map(|value| u64::from(receiver.contains(value))).sum()
-    })
+    sender.add(size, SENDER);
+
+    let queries = [0, size / 2, size, size + REMAINING - 1];
+    runner::work(move || merge_and_count(&receiver, &sender, &queries))
+}
+
+/// Merges `sender` into a clone of `receiver`, and counts the `queries` that the result contains.
+fn merge_and_count(receiver: &Orswot<usize>, sender: &Orswot<usize>, queries: &[usize]) -> u64 {
+    let mut merged = receiver.clone();
+    merged.merge(sender);
+    queries.iter().map(|value| u64::from(merged.contains(value))).sum()
 }

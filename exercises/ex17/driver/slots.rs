@@ -5,7 +5,7 @@ use runner::collections::{VecMap, VecSet};
 
 /// The replicas of one type.
 pub(super) struct Slots<T> {
-    made: VecMap<Slot, T>,
+    replicas: VecMap<Slot, T>,
     /// The slots that hold copies, which never write.
     copies: VecSet<Slot>,
 }
@@ -13,7 +13,7 @@ pub(super) struct Slots<T> {
 impl<T> Default for Slots<T> {
     fn default() -> Self {
         Self {
-            made: VecMap::new(),
+            replicas: VecMap::new(),
             copies: VecSet::new(),
         }
     }
@@ -21,22 +21,24 @@ impl<T> Default for Slots<T> {
 
 impl<T> Slots<T> {
     /// Returns the replica in a slot, creating it on first use.
-    pub(super) fn get(&mut self, slot: Slot, new: fn() -> T) -> &mut T {
-        self.made.entry(slot).or_insert_with(new)
+    pub(super) fn get_or_create(&mut self, slot: Slot, new: fn() -> T) -> &mut T {
+        self.replicas.entry(slot).or_insert_with(new)
     }
 
-    /// Returns the replica in a slot, unless it is a read-only copy.
-    pub(super) fn writer(&mut self, slot: Slot, new: fn() -> T) -> Option<&mut T> {
+    /// Returns the replica in `slot`, which `new` creates on first use. Returns `None` if the slot
+    /// holds a copy, which must not write.
+    pub(super) fn writable(&mut self, slot: Slot, new: fn() -> T) -> Option<&mut T> {
         if self.copies.contains(&slot) {
             return None;
         }
-        Some(self.get(slot, new))
+        Some(self.get_or_create(slot, new))
     }
 
-    /// Makes a slot a copy, unless it is the original.
-    pub(super) fn fill(&mut self, slot: Slot, from: Slot, copy: T) {
-        if slot != from {
-            self.made.insert(slot, copy);
+    /// Puts `copy`, a clone of the replica in `original`, into `slot`, which becomes read-only.
+    /// Does nothing if both slots are the same.
+    pub(super) fn store_copy(&mut self, slot: Slot, original: Slot, copy: T) {
+        if slot != original {
+            self.replicas.insert(slot, copy);
             self.copies.insert(slot);
         }
     }

@@ -1,10 +1,11 @@
-//! Scripts that overflow any bounded table of actors, elements, keys or tombstones. A submission
-//! that is too slow for one passes it.
+//! Bursts: scripts that overflow any bounded table of actors, elements, keys or tombstones. A
+//! submission that is too slow or too large for a burst passes.
 
-use ex17_protocol::{Response, Script, Slot, steps::*};
+use ex17_protocol::{Response, Script, Slot, Step, steps::*};
 use judge::replicas::histories::OLD;
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference};
 
+use crate::judge::list::FRONT;
 use crate::judge::{MANY, READER, WRITER};
 
 /// The number of actors, elements or keys in a burst.
@@ -16,14 +17,13 @@ const LISTS: Slot = 32;
 
 /// Helper: checks that a clock keeps the count of every actor.
 pub fn check_clock_actors(property: &mut PropertyRunner<Script>) -> Verdict {
+    const DISTANCE_BETWEEN_READS: usize = 100;
+
     let actors = u64::from(BURST);
     let mut script = vec![clock_inc_many(WRITER, actors, 1), clock_merge(READER, WRITER)];
-    script.extend(
-        (0..actors)
-            .rev()
-            .step_by(SAMPLE as usize)
-            .map(|actor| clock_get(READER, actor)),
-    );
+    for actor in (0..actors).rev().step_by(DISTANCE_BETWEEN_READS) {
+        script.push(clock_get(READER, actor));
+    }
     property.burst(&script, matches_reference)
 }
 
@@ -119,25 +119,42 @@ pub fn check_orswot_removals(property: &mut PropertyRunner<Script>) -> Verdict {
 
 /// Helper: checks that an old state restores no element of a list with many deletions.
 pub fn check_list_deletions(property: &mut PropertyRunner<Script>) -> Verdict {
-    // A merge that takes quadratic time finishes only the first.
+    // A list whose merge takes quadratic time finishes only the smaller burst.
     check_merged_deletions(property, MANY).and_then(|| check_merged_deletions(property, BURST))
 }
 
-/// Helper: merges lists that have deleted at least `deletions` elements in all, then an old state.
+/// Helper: checks that the merged list of [`merge_many_deletions`] shows no deleted element.
 fn check_merged_deletions(property: &mut PropertyRunner<Script>, deletions: u32) -> Verdict {
+    // One element with the value 0 remains of each list, and one of these is deleted at the end.
+    // The reference is not asked, which would double the time.
+    let expected = vec![0; usize::from(LISTS) - 1];
+
+    property.burst(&merge_many_deletions(deletions), |case| {
+        for (at, _, response) in case.steps() {
+            if let Response::list_values(values) = response {
+                ensure!(*values == expected, Violation::wrong_value(at, &expected, values));
+            }
+        }
+        Ok(())
+    })
+}
+
+/// Returns a script in which [`LISTS`] lists delete at least `deletions` elements in all, and are
+/// merged into one list. That list then merges a state from before the deletions, and is read.
+fn merge_many_deletions(deletions: u32) -> Vec<Step> {
     let deleted_per_list = deletions.div_ceil(LISTS.into());
     let mut script = Vec::new();
 
     // Each list keeps only its first insertion, whose value is 0.
     for list in 0..LISTS {
-        script.push(list_insert_many(list, 0, deleted_per_list + 1));
+        script.push(list_insert_many(list, FRONT, deleted_per_list + 1));
         if list == WRITER {
             script.push(list_copy(WRITER, OLD));
         }
         script.push(list_delete_many(list, deleted_per_list));
     }
 
-    // Merging in pairs keeps most merges small.
+    // Merging in pairs, as in a tournament, keeps most merges small.
     for round in 0..LISTS.ilog2() {
         let distance: Slot = 1 << round;
         for list in (0..LISTS).step_by(2 * usize::from(distance)) {
@@ -146,16 +163,6 @@ fn check_merged_deletions(property: &mut PropertyRunner<Script>, deletions: u32)
     }
 
     // A list may discard its tombstones in `delete` alone.
-    script.extend([list_delete(WRITER, 0), list_merge(WRITER, OLD), list_values(WRITER)]);
-
-    // The reference is not asked, which would double the time.
-    let expected = vec![0; usize::from(LISTS) - 1];
-    property.burst(&script, |case| {
-        for (at, _, response) in case.steps() {
-            if let Response::list_values(values) = response {
-                ensure!(*values == expected, Violation::wrong_value(at, &expected, values));
-            }
-        }
-        Ok(())
-    })
+    script.extend([list_delete(WRITER, FRONT), list_merge(WRITER, OLD), list_values(WRITER)]);
+    script
 }

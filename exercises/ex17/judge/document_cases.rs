@@ -1,43 +1,94 @@
-//! Fixed scripts for documents: similar keys, extreme values and long histories.
+//! The keys and values of documents: generators, and lists of similar and extreme cases.
 
-use ex17_protocol::{Datum, Response, Script, Step, steps::*};
+use ex17_protocol::{Datum, Step};
 use judge::generators::related_names;
-use judge::replicas::histories::OLD;
-use judge::{Case, PropertyRunner, Verdict, Violation, ensure, shrink};
-use runner::Protocol;
+use proptest::{collection::btree_map, collection::vec, prelude::*, sample::select};
 
-use crate::judge::{MANY, READER, WRITER};
+use crate::judge::MANY;
 
-/// The number of keys among the writes of [`long_log`]: more than a `u8` counts.
-const LOGGED_KEYS: u32 = 260;
-/// The depth of the most deeply nested value.
-const DEPTH: usize = 40;
+/// The keys of generated scripts.
+pub const KEYS: [&str; 2] = ["x", "y"];
 
-/// Returns a script that writes many similar keys, reading each before and afterwards.
-pub fn similar_keys(put: fn(String, u32) -> Step, get: fn(String) -> Step) -> Vec<Step> {
+pub fn key() -> impl Strategy<Value = String> {
+    select(&KEYS).prop_map(str::to_owned)
+}
+
+/// Returns keys that an inexact comparison confuses, or that a document may treat specially.
+fn similar_keys() -> Vec<String> {
+    const LONG_PREFIX: usize = 299;
+
     let mut keys = related_names("key");
     keys.extend(["", "key/id", "_key", "key\0", "1", "01", "é", "è", "🦀"].map(String::from));
-    keys.extend([1, 2].map(|last| format!("{last:x>300}")));
-    let writes = keys
-        .iter()
-        .zip(1..)
-        .flat_map(|(key, value)| [get(key.clone()), put(key.clone(), value)]);
-    writes.chain(keys.iter().cloned().map(get)).collect()
+
+    let prefix = "x".repeat(LONG_PREFIX);
+    keys.extend([format!("{prefix}1"), format!("{prefix}2")]);
+    keys
 }
 
-/// Returns a script that reads an old key of an `AutoCommit` after many other writes.
-pub fn long_log(read: Step) -> Vec<Step> {
-    vec![
-        commit_put(WRITER, "x".into(), 1),
-        commit_put(WRITER, "x".into(), 2),
-        commit_put_many(WRITER, MANY, LOGGED_KEYS),
-        read,
+/// Returns a script that reads each of many similar keys, and then writes a number of its own under
+/// that key. The steps `afterwards` follow, and finally a read of every key. `put` and `get` build
+/// the writes and the reads.
+pub fn confuses_similar_keys(put: fn(String, u32) -> Step, get: fn(String) -> Step, afterwards: &[Step]) -> Vec<Step> {
+    let mut script = Vec::new();
+    for (key, number) in similar_keys().into_iter().zip(1..) {
+        script.extend([get(key.clone()), put(key, number)]);
+    }
+
+    script.extend_from_slice(afterwards);
+    script.extend(similar_keys().into_iter().map(get));
+    script
+}
+
+/// Generates a value that is neither a list nor a map.
+pub fn scalar() -> BoxedStrategy<Datum> {
+    prop_oneof![
+        Just(Datum::Null),
+        any::<bool>().prop_map(Datum::Bool),
+        any::<i64>().prop_map(Datum::Int),
+        any::<i32>().prop_map(|eighths| Datum::Float(f64::from(eighths) / 8.0)),
+        select(vec!["", "x", "é\n\""]).prop_map(|text| Datum::String(text.to_owned())),
     ]
+    .boxed()
 }
 
-/// Helper: checks that each value replaces its predecessor in a list of similar and extreme values.
-pub fn check_overwrites(property: &mut PropertyRunner<Script>) -> Verdict {
-    let map = |key: &str| Datum::Map([(key.to_owned(), Datum::Null)].into());
+/// Generates a list of up to two of the `values`.
+pub fn list_of(values: BoxedStrategy<Datum>) -> impl Strategy<Value = Datum> {
+    vec(values, 0..3).prop_map(Datum::List)
+}
+
+/// Generates a map with up to two of the `values`.
+pub fn map_of(values: BoxedStrategy<Datum>) -> impl Strategy<Value = Datum> {
+    btree_map(key(), values, 0..3).prop_map(Datum::Map)
+}
+
+/// Generates mostly nested lists and maps, and rarely a scalar.
+pub fn nested_value() -> impl Strategy<Value = Datum> {
+    const MAX_DEPTH: u32 = 3;
+    const TOTAL_SIZE: u32 = 12;
+    const SIZE_OF_A_COLLECTION: u32 = 3;
+
+    let collection_of = |inner: BoxedStrategy<Datum>| prop_oneof![list_of(inner.clone()), map_of(inner)];
+    scalar().prop_recursive(MAX_DEPTH, TOTAL_SIZE, SIZE_OF_A_COLLECTION, collection_of)
+}
+
+/// Generates a scalar or a nested value, equally often.
+pub fn any_value() -> impl Strategy<Value = Datum> {
+    prop_oneof![nested_value(), scalar()]
+}
+
+fn map_with(key: &str, value: Datum) -> Datum {
+    Datum::Map([(key.to_owned(), value)].into())
+}
+
+fn list_with(numbers: &[i64]) -> Datum {
+    Datum::List(numbers.iter().copied().map(Datum::Int).collect())
+}
+
+/// Returns extreme values of every kind. Neighbours in the list are often similar.
+pub fn extreme_values() -> Vec<Datum> {
+    const LONG_LIST: usize = 300;
+    const DEPTH: usize = 40;
+
     let mut values = vec![
         Datum::Int(i64::MIN),
         Datum::Int(i64::MAX),
@@ -48,122 +99,51 @@ pub fn check_overwrites(property: &mut PropertyRunner<Script>) -> Verdict {
     ];
     values.extend([0.0, -0.0, 1e-300, 0.1, f64::MAX, f64::INFINITY, f64::NAN].map(Datum::Float));
     values.extend([" a\0🦀 ".to_owned(), "é".repeat(MANY as usize), String::new()].map(Datum::String));
-    values.extend([map("a"), map("b"), Datum::Map([].into())]);
-    values.extend([2, 300, 0].map(|length| Datum::List(vec![Datum::Null; length])));
-    values.push((0..DEPTH).fold(Datum::Int(1), |inner, _| Datum::List(vec![inner])));
-    values.windows(2).fold(Verdict::Passed, |verdict, pair| {
-        let x = || "x".to_owned();
-        let mut script = Vec::new();
-        for (c, value) in (0..2).zip(pair) {
-            script.extend([
-                commit_hold(0, x(), value.clone()),
-                commit_keys(0),
-                document_hold(0, x(), value.clone()),
-                document_held(0, x()),
-                document_merge(c + 1, 0),
-                document_held(c + 1, x()),
-            ]);
-        }
-        verdict.and_then(|| property.every(shrink::never([&script]), prints_like_reference))
-    })
+    values.extend([
+        map_with("a", Datum::Null),
+        map_with("b", Datum::Null),
+        Datum::Map([].into()),
+    ]);
+    values.extend([2, LONG_LIST, 0].map(|length| Datum::List(vec![Datum::Null; length])));
+
+    let mut deeply_nested = Datum::Int(1);
+    for _ in 0..DEPTH {
+        deeply_nested = Datum::List(vec![deeply_nested]);
+    }
+    values.push(deeply_nested);
+    values
 }
 
-/// Returns values that a write could combine with their predecessors, or skip as unchanged.
-fn successive_values() -> Vec<Datum> {
-    let map = |key: &str| Datum::Map([(key.to_owned(), Datum::Int(1))].into());
+/// Returns a sequence of values, each of which a wrong `put` could combine with its predecessor, or
+/// skip as unchanged.
+pub fn successive_values() -> Vec<Datum> {
     let mut values = vec![
-        map("a"),
-        map("b"),
+        map_with("a", Datum::Int(1)),
+        map_with("b", Datum::Int(1)),
         Datum::Null,
-        Datum::List(vec![Datum::Int(1)]),
-        Datum::List(vec![Datum::Int(2)]),
-        Datum::List(Vec::new()),
+        list_with(&[1]),
+        list_with(&[2]),
+        list_with(&[]),
     ];
-    for (one, other) in close_values() {
-        values.extend([one.clone(), other, one]);
+    for [first, second] in close_values() {
+        values.extend([first.clone(), second, first]);
     }
     values
 }
 
-/// Helper: checks that a write to an `AutoCommit` replaces the old value whole, whatever its kind.
-pub fn check_committed_overwrites(property: &mut PropertyRunner<Script>) -> Verdict {
-    let write = |value: &Datum| commit_hold(WRITER, "x".into(), value.clone());
-    let values = successive_values();
-    let scripts = values.windows(2).map(|pair| pair.iter().map(write).collect::<Vec<_>>());
-    property.every(shrink::never(scripts), shows_no_replaced_value)
-}
-
-/// Helper: checks that a merged write replaces the receiver's value whole, whatever its kind.
-pub fn check_merged_overwrites(property: &mut PropertyRunner<Script>) -> Verdict {
-    let round = |value: &Datum| {
-        [
-            document_hold(WRITER, "x".into(), value.clone()),
-            document_merge(WRITER, READER),
-            document_merge(READER, WRITER),
-            document_held(READER, "x".into()),
-        ]
-    };
-    let values = successive_values();
-    // With three writes, a value also comes back after it was replaced.
-    let scripts = values
-        .windows(3)
-        .map(|writes| writes.iter().flat_map(round).collect::<Vec<_>>());
-    property.every(shrink::never(scripts), shows_no_replaced_value)
-}
-
-/// Compares with the reference, but accepts a refused write, and a `Null` that reads as absent.
-fn shows_no_replaced_value(case: &Case<'_, Script>) -> Result<(), Violation> {
-    for ((at, _, actual), expected) in case.steps().zip(case.expected()) {
-        let is_harmless = match actual {
-            Response::commit_hold(None) => true,
-            Response::document_held(None) => *expected == Response::document_held(Some(Datum::Null)),
-            _ => false,
-        };
-        // NaN differs from itself.
-        let is_equal = Script::show(actual) == Script::show(expected);
-        ensure!(is_harmless || is_equal, case.wrong_response(at));
-    }
-    Ok(())
-}
-
 /// Returns pairs of values that an inexact comparison takes for equal.
-pub fn close_values() -> Vec<(Datum, Datum)> {
-    let list = |value| Datum::List(vec![Datum::Int(0), value]);
-    let map = |key: &str, value| Datum::Map([(key.to_owned(), Datum::Int(value))].into());
+pub fn close_values() -> Vec<[Datum; 2]> {
     vec![
-        (Datum::Int(1), Datum::Float(1.0)),
-        (Datum::Int(1), Datum::String("1".into())),
-        (Datum::Int(i64::MAX), Datum::Int(i64::MAX - 1)),
-        (Datum::String("a".into()), Datum::String("A".into())),
-        (Datum::String(String::new()), Datum::Bool(false)),
-        (Datum::Float(0.25), Datum::Float(0.5)),
-        (Datum::Float(f64::NAN), Datum::Float(1.0)),
-        (list(Datum::Int(1)), list(Datum::Int(2))),
-        (list(Datum::Int(1)), Datum::List(vec![Datum::Int(0)])),
-        (map("a", 1), map("a", 2)),
-        (map("a", 1), map("b", 1)),
+        [Datum::Int(1), Datum::Float(1.0)],
+        [Datum::Int(1), Datum::String("1".into())],
+        [Datum::Int(i64::MAX), Datum::Int(i64::MAX - 1)],
+        [Datum::String("a".into()), Datum::String("A".into())],
+        [Datum::String(String::new()), Datum::Bool(false)],
+        [Datum::Float(0.25), Datum::Float(0.5)],
+        [Datum::Float(f64::NAN), Datum::Float(1.0)],
+        [list_with(&[0, 1]), list_with(&[0, 2])],
+        [list_with(&[0, 1]), list_with(&[0])],
+        [map_with("a", Datum::Int(1)), map_with("a", Datum::Int(2))],
+        [map_with("a", Datum::Int(1)), map_with("b", Datum::Int(1))],
     ]
-}
-
-/// Returns the steps by which two documents exchange their states, and then read the key `x`.
-pub fn exchange() -> [Step; 5] {
-    [
-        document_copy(WRITER, OLD),
-        document_merge(WRITER, READER),
-        document_merge(READER, OLD),
-        document_held(WRITER, "x".into()),
-        document_held(READER, "x".into()),
-    ]
-}
-
-/// Compares responses as text, which distinguishes `0.0` from `-0.0`.
-fn prints_like_reference(case: &Case<'_, Script>) -> Result<(), Violation> {
-    for (at, _, response) in case.steps() {
-        let (expected, actual) = (Script::show(&case.expected()[at]), Script::show(response));
-        ensure!(
-            expected == actual,
-            Violation::wrong_value(at, format_args!("{expected}"), format_args!("{actual}"))
-        );
-    }
-    Ok(())
 }

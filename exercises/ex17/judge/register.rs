@@ -1,221 +1,216 @@
-//! Checks of `MVReg`, which keeps the causally maximal writes.
+//! Checks of `MVReg`, which keeps the causally latest writes.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
+use std::ops::Range;
 
-use ex17_protocol::{Response, SIMILAR, Script, Slot, Step, actor, counts_of, steps::*, written};
+use ex17_protocol::{MAIN_ACTOR, SIMILAR, Script, Slot, Step, actor, steps::*};
 use judge::replicas::histories::illustrated;
 use judge::replicas::traffic::{MESSAGES, REPLICAS, pairs};
 use judge::replicas::{self, Replicas};
-use judge::{Case, PropertyRunner, Verdict, Violation};
+use judge::{PropertyRunner, Verdict};
 use proptest::{collection::vec, prelude::*, sample::Index};
 
+use crate::judge::register_model::{Clock, shows_the_latest_writes};
 use crate::judge::{READER, WRITER};
 
-/// More concurrent writes than a `u8` counts. A register compares every pair of them.
-const MANY_AUTHORS: u64 = 260;
+/// The most writes in a generated history.
+const MAX_WRITES: usize = 8;
+/// The number of earlier writes that an author may learn of before writing. Older writes reach the
+/// author only indirectly, so that some stay concurrent.
+const RECENT_WRITES: usize = 3;
 
 const REGISTER: Replicas<Script> = Replicas {
     copy: mvreg_copy,
     merge: mvreg_merge,
-    look: |c| vec![mvreg_read(c)],
+    look: |slot| vec![mvreg_read(slot)],
 };
 
-/// The clock of a write.
-type Counts = BTreeMap<u64, u64>;
+/// Returns the step that gives the register in `slot` the write with this `clock`.
+fn set(slot: Slot, clock: &Clock) -> Step {
+    mvreg_set(slot, Vec::from_iter(clock.clone()))
+}
 
-/// Generates the clocks of successive writes by three authors. Each write has observed its author's
-/// earlier writes and a random subset of the others.
-fn history() -> impl Strategy<Value = Vec<Vec<(u64, u64)>>> {
-    vec((0..3_u8, any::<u8>()), 2..9).prop_map(|authors| {
-        let mut writes = Vec::<Counts>::new();
-        let mut own = BTreeMap::<u64, Counts>::new();
-        for (author, mask) in authors {
-            let clock = own.entry(actor(author, 0)).or_default();
-            for (at, write) in writes.iter().enumerate() {
-                // Observe only some recent writes, so that others stay concurrent.
-                let distance = writes.len() - at;
-                if distance <= 3 && (mask >> (2 * distance)) & 1 == 1 {
-                    raise(clock, write);
-                }
+/// A write of a generated history, before its clock is known.
+#[derive(Debug, Clone)]
+struct PlannedWrite {
+    author: Slot,
+    /// Whether the author has observed each recent write of the history, the latest first.
+    observes: [bool; RECENT_WRITES],
+}
+
+/// Generates the clocks of successive writes by three authors.
+fn history() -> impl Strategy<Value = Vec<Clock>> {
+    let write = (REPLICAS, any::<[bool; RECENT_WRITES]>());
+    let write = write.prop_map(|(author, observes)| PlannedWrite { author, observes });
+    vec(write, 2..=MAX_WRITES).prop_map(assign_clocks)
+}
+
+/// Returns the clock of each write of `plan`: the maximum of the author's previous clock and the
+/// observed clocks, plus one event of the author.
+fn assign_clocks(plan: Vec<PlannedWrite>) -> Vec<Clock> {
+    let mut writes = Vec::<Clock>::new();
+    let mut clock_by_author = BTreeMap::<Slot, Clock>::new();
+
+    for planned in plan {
+        let clock = clock_by_author.entry(planned.author).or_default();
+        for (recent, is_observed) in writes.iter().rev().zip(planned.observes) {
+            if is_observed {
+                merge_clock(clock, recent);
             }
-            *clock.entry(actor(author, 0)).or_default() += 1;
-            writes.push(clock.clone());
         }
-        writes.into_iter().map(|clock| clock.into_iter().collect()).collect()
-    })
-}
 
-fn raise(clock: &mut Counts, other: &Counts) {
-    for (actor, count) in other {
-        let mine = clock.entry(*actor).or_default();
-        *mine = (*mine).max(*count);
+        *clock.entry(actor(planned.author, MAIN_ACTOR)).or_default() += 1;
+        writes.push(clock.clone());
     }
-}
-
-/// Returns whether no count of `one` exceeds that of `other`.
-fn is_seen_by(one: &Counts, other: &Counts) -> bool {
-    one.iter()
-        .all(|(actor, count)| other.get(actor).is_some_and(|theirs| count <= theirs))
-}
-
-/// Returns whether a real history can produce these clocks: observing a write implies observing its
-/// whole past.
-fn is_history(writes: &BTreeSet<Counts>) -> bool {
-    let implies_its_past = |write: &Counts, actor: &u64, count: &u64| {
-        let mut later = writes
-            .iter()
-            .filter(|other| other.get(actor).is_some_and(|theirs| theirs >= count));
-        later.all(|other| is_seen_by(write, other))
-    };
     writes
-        .iter()
-        .all(|write| write.iter().any(|(actor, count)| implies_its_past(write, actor, count)))
 }
 
-/// Checks that each read returns the causally maximal writes that the register has received.
-fn latest(case: &Case<'_, Script>) -> Result<(), Violation> {
-    let writes = case.steps().filter_map(|(_, step, _)| match step {
-        Step::mvreg_set { counts, .. } => Some(counts_of(counts)),
-        _ => None,
-    });
-    if !is_history(&writes.collect()) {
-        return Ok(());
+/// Raises each count of `clock` to at least the count in `other`.
+fn merge_clock(clock: &mut Clock, other: &Clock) {
+    for (&actor, &other_count) in other {
+        let count = clock.entry(actor).or_default();
+        *count = other_count.max(*count);
     }
-    let mut received = BTreeMap::<Slot, BTreeSet<Counts>>::new();
-    for (at, step, response) in case.steps() {
-        match (step, response) {
-            (Step::mvreg_set { c, counts }, _) => {
-                received.entry(*c).or_default().insert(counts_of(counts));
-            }
-            (Step::mvreg_merge { c, other }, _) => {
-                let incoming = received.get(other).cloned().unwrap_or_default();
-                received.entry(*c).or_default().extend(incoming);
-            }
-            (Step::mvreg_copy { c, copy }, _) => {
-                let state = received.get(c).cloned().unwrap_or_default();
-                received.insert(*copy, state);
-            }
-            (Step::mvreg_read { c }, Response::mvreg_read(shown)) => {
-                shows_the_latest(at, received.get(c).unwrap_or(&BTreeSet::new()), shown)?;
-            }
-            _ => {}
-        }
-    }
-    Ok(())
 }
 
-fn shows_the_latest(at: usize, received: &BTreeSet<Counts>, shown: &[String]) -> Result<(), Violation> {
-    let is_latest = |write: &&Counts| !received.iter().any(|other| other != *write && is_seen_by(write, other));
-    let latest = received.iter().filter(is_latest);
-    let mut values: Vec<String> = latest
-        .map(|clock| written(&clock.iter().map(|(actor, count)| (*actor, *count)).collect::<Vec<_>>()))
-        .collect();
-    values.sort();
-    if values == shown {
-        return Ok(());
+/// Returns a script that gives one register each of the `writes`, and reads after each.
+fn set_and_read(writes: Vec<Clock>) -> Vec<Step> {
+    let mut script = Vec::new();
+    for write in &writes {
+        script.extend([set(WRITER, write), mvreg_read(WRITER)]);
     }
-    Err(Violation::wrong_value(at, values, shown))
+    script
 }
 
 /// R9: a write replaces exactly the writes whose clocks are before its own.
 pub fn a_register_shows_the_latest_writes(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = history().prop_map(|writes| {
-        let queries = writes.into_iter().map(|counts| [mvreg_set(0, counts), mvreg_read(0)]);
-        queries.flatten().collect::<Vec<Step>>()
-    });
-    property.cases(128).forall(script, latest).and_then(|| {
-        property.every(
-            fixed_scripts(|_, write| vec![mvreg_set(0, write), mvreg_read(0)]),
-            latest,
-        )
-    })
+    let scripts = history().prop_map(set_and_read);
+    let fixed = fixed_histories().into_iter().map(set_and_read);
+
+    let verdict = property.cases(128).forall(scripts, shows_the_latest_writes);
+    verdict.and_then(|| property.every(fixed, shows_the_latest_writes))
 }
 
 /// R9: an `MVReg` ignores a write that it already has or that a known write has replaced.
 pub fn register_ignores_duplicate_and_stale_writes(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = (history(), vec(any::<Index>(), 2..12)).prop_map(|(writes, deliveries)| {
-        let queries = deliveries
-            .iter()
-            .map(|at| [mvreg_set(0, at.get(&writes).clone()), mvreg_read(0)]);
-        queries.flatten().collect::<Vec<Step>>()
+    let scripts = (history(), vec(any::<Index>(), 2..12)).prop_map(|(writes, choices)| {
+        let mut delivered = Vec::new();
+        for choice in choices {
+            delivered.push(choice.get(&writes).clone());
+        }
+        set_and_read(delivered)
     });
-    property.cases(128).forall(script, latest).and_then(|| {
-        let scripts = fixed_scripts(|_, write| vec![mvreg_set(0, write), mvreg_read(0)]);
-        let twice = scripts.into_iter().map(|script| [script.clone(), script].concat());
-        property.every(twice, latest)
-    })
+
+    let mut delivered_twice = Vec::new();
+    for writes in fixed_histories() {
+        delivered_twice.push(set_and_read([writes.clone(), writes].concat()));
+    }
+
+    let verdict = property.cases(128).forall(scripts, shows_the_latest_writes);
+    verdict.and_then(|| property.every(delivered_twice, shows_the_latest_writes))
 }
 
-/// Generates the merges and messages between two writes.
-fn traffic(replicas: Slot) -> impl Strategy<Value = Vec<Step>> {
-    vec(
-        prop_oneof![REGISTER.merging(0..replicas), REGISTER.messages(0..replicas)],
-        0..4,
-    )
-}
+/// Generates a script that gives each write of a history to one of the registers in `slots`. Merges
+/// and messages follow each write.
+fn changes(slots: Range<Slot>) -> impl Strategy<Value = Vec<Step>> {
+    let exchange = prop_oneof![REGISTER.merging(slots.clone()), REGISTER.messages(slots.clone())];
+    let delivery = (slots, vec(exchange, 0..4));
 
-/// Generates scripts in which each write is applied to one replica, in causal order.
-fn updates(replicas: Slot) -> impl Strategy<Value = Vec<Step>> {
-    (history(), vec((0..replicas, traffic(replicas)), 8)).prop_map(|(writes, deliveries)| {
+    (history(), vec(delivery, MAX_WRITES)).prop_map(|(writes, deliveries)| {
         let mut script = Vec::new();
-        for (counts, (c, traffic)) in writes.into_iter().zip(deliveries) {
-            script.push(mvreg_set(c, counts));
-            script.extend(traffic);
+        for (write, (receiver, exchanges)) in writes.iter().zip(deliveries) {
+            script.push(set(receiver, write));
+            script.extend(exchanges);
         }
         script
     })
 }
 
+/// Generates a few reads: of both registers after a merge, or of a message.
+fn final_reads() -> impl Strategy<Value = Vec<Step>> {
+    let merge_and_read = pairs(REPLICAS)
+        .prop_map(|(receiver, sender)| vec![mvreg_merge(receiver, sender), mvreg_read(receiver), mvreg_read(sender)]);
+    let read_message = MESSAGES.prop_map(|message| vec![mvreg_read(message)]);
+
+    let groups = vec(prop_oneof![4 => merge_and_read, 1 => read_message], 1..6);
+    groups.prop_map(|groups| groups.concat())
+}
+
 /// R10: a merged register shows, once each, the writes that no other known write has replaced.
 pub fn merged_registers_show_the_latest_writes(property: &mut PropertyRunner<Script>) -> Verdict {
-    let meeting = pairs(REPLICAS).prop_map(|(c, other)| vec![mvreg_merge(c, other), mvreg_read(c), mvreg_read(other)]);
-    let message = MESSAGES.prop_map(|c| vec![mvreg_read(c)]);
-    let script = (
-        updates(REPLICAS.end),
-        vec(prop_oneof![4 => meeting, 1 => message], 1..6),
-    )
-        .prop_map(|(updates, meetings)| [updates, meetings.concat()].concat());
-    property
-        .cases(160)
-        .forall(script, illustrated(REGISTER, latest))
-        .and_then(|| {
-            let scripts = fixed_scripts(|c, write| vec![mvreg_set(c, write), mvreg_merge(0, c), mvreg_read(0)]);
-            property.every(scripts, illustrated(REGISTER, latest))
-        })
-        .and_then(|| {
-            let mut script = Vec::new();
-            for author in 0..MANY_AUTHORS {
-                let replica = if author < MANY_AUTHORS / 2 { WRITER } else { READER };
-                script.push(mvreg_set(replica, vec![(author, 1)]));
-            }
-            script.extend([mvreg_merge(READER, WRITER), mvreg_read(READER)]);
-            property.burst(&script, latest)
-        })
+    let scripts = (changes(REPLICAS), final_reads()).prop_map(|(changes, reads)| [changes, reads].concat());
+    let fixed = fixed_histories().into_iter().map(merge_and_read);
+    let predicate = illustrated(REGISTER, shows_the_latest_writes);
+
+    let verdict = property.cases(160).forall(scripts, &predicate);
+    verdict
+        .and_then(|| property.every(fixed, &predicate))
+        .and_then(|| property.burst(&full_register_drops_writes(), shows_the_latest_writes))
+}
+
+/// Returns a script that gives each of the `writes` to a new register. The register in slot 0
+/// merges each new register, and is read after each merge.
+fn merge_and_read(writes: Vec<Clock>) -> Vec<Step> {
+    const COLLECTOR: Slot = 0;
+
+    let mut script = Vec::new();
+    for (write, slot) in writes.iter().zip(COLLECTOR + 1..) {
+        script.extend([set(slot, write), mvreg_merge(COLLECTOR, slot), mvreg_read(COLLECTOR)]);
+    }
+    script
+}
+
+/// Returns a script that merges two registers, which have more concurrent writes together than a
+/// `u8` counts. The number is no higher, because a register compares every pair of writes.
+fn full_register_drops_writes() -> Vec<Step> {
+    const AUTHORS: u64 = 260;
+
+    let mut script = Vec::new();
+    for author in 0..AUTHORS {
+        let slot = if author < AUTHORS / 2 { WRITER } else { READER };
+        script.push(set(slot, &Clock::from([(author, 1)])));
+    }
+    script.extend([mvreg_merge(READER, WRITER), mvreg_read(READER)]);
+    script
 }
 
 /// R18: the merge of two `MVReg` is commutative, associative and idempotent.
 pub fn register_merge_obeys_the_laws(property: &mut PropertyRunner<Script>) -> Verdict {
-    replicas::laws(property.cases(40), &REGISTER, updates(REPLICAS.end))
+    replicas::laws(property.cases(40), &REGISTER, changes(REPLICAS))
 }
 
 /// R18: `MVReg` replicas that have observed the same writes show the same values.
 pub fn registers_converge(property: &mut PropertyRunner<Script>) -> Verdict {
-    replicas::converges(property.cases(40), &REGISTER, updates)
+    replicas::converges(property.cases(40), &REGISTER, |count| changes(0..count))
 }
 
-/// Returns scripts of concurrent writes followed by one that replaces them all. `deliver` receives
-/// a slot other than 0 and the clock of a write.
-fn fixed_scripts(deliver: fn(Slot, Vec<(u64, u64)>) -> Vec<Step>) -> Vec<Vec<Step>> {
-    // Each write of a group is an author and its count.
-    let count_near_a_byte = vec![(1, 1), (2, u64::from(u8::MAX))];
-    let over_sixteen_authors = (1..19).map(|author| (author, 1)).collect();
-    let mut groups = vec![count_near_a_byte, over_sixteen_authors];
-    groups.extend(SIMILAR.step_by(2).map(|c| vec![(actor(c, 0), 1), (actor(c + 1, 0), 1)]));
-    let script = |group: Vec<(u64, u64)>| {
-        let mut last = group.clone();
-        last[1].1 += 1;
-        let writes = group.into_iter().map(|entry| vec![entry]).chain([last]);
-        writes.zip(1..).flat_map(|(write, c)| deliver(c, write)).collect()
-    };
-    groups.into_iter().map(script).collect()
+/// Returns histories with unusual clocks, in which one write replaces several concurrent writes.
+fn fixed_histories() -> Vec<Vec<Clock>> {
+    const PAST_SIXTEEN: u64 = 18;
+
+    let count_wraps = Clock::from([(1, 1), (2, u64::from(u8::MAX))]);
+    let keeps_sixteen_authors = (1..=PAST_SIXTEEN).map(|author| (author, 1)).collect();
+    let mut histories = vec![resolved_conflict(count_wraps), resolved_conflict(keeps_sixteen_authors)];
+
+    for slot in SIMILAR.step_by(2) {
+        let confuses_similar_authors = Clock::from([(actor(slot, MAIN_ACTOR), 1), (actor(slot + 1, MAIN_ACTOR), 1)]);
+        histories.push(resolved_conflict(confuses_similar_authors));
+    }
+    histories
+}
+
+/// Returns a history in which each author in `counts` makes a concurrent write with its count. The
+/// second author then observes all these writes, and writes again.
+fn resolved_conflict(counts: Clock) -> Vec<Clock> {
+    let mut writes = Vec::new();
+    for (&author, &count) in &counts {
+        writes.push(Clock::from([(author, count)]));
+    }
+
+    let mut resolving_write = counts;
+    if let Some(count_of_second_author) = resolving_write.values_mut().nth(1) {
+        *count_of_second_author += 1;
+    }
+    writes.push(resolving_write);
+    writes
 }
