@@ -1,18 +1,22 @@
 //! Executes protocol steps on the API of the exercise.
 
+mod conversions;
 mod crash;
+mod group;
 mod participants;
 mod sagas;
 
+use conversions::{from_phase, from_three_phase_error, from_two_phase_error, phases, records, to_phase, to_states};
 use ex25::{
-    ParticipantHandle, ParticipantState, SagaEventStore, SagaOrchestrator, SagaState, ThreePCError, ThreePCPhase,
-    ThreePhaseCoordinator, Transaction, TransactionLog, TwoPCError, TwoPCPhase, TwoPhaseCoordinator,
+    ParticipantHandle, SagaEventStore, SagaOrchestrator, SagaState, ThreePCPhase, ThreePhaseCoordinator, Transaction,
+    TransactionLog, TwoPCPhase, TwoPhaseCoordinator,
 };
 use ex25_protocol::{
-    Behavior, Call, CommitError, Crash, CrashPoint, EXECUTED, Error, Event, Id, Message, Phase, Plan, Progress,
-    Recovery, Run, Scenario, State, TIMEOUT, ThreePhase, Transactions, UNDECIDED, name,
+    Behavior, Call, Crash, CrashPoint, EXECUTED, Error, Event, Id, Message, Phase, PlannedStep, Recovery, Run,
+    Scenario, State, SurvivorState, TIMEOUT, ThreePhase, Transactions, UNDECIDED, name,
 };
-use participants::{COORDINATOR, Group};
+use group::{Group, Returned};
+use participants::COORDINATOR;
 use runner::aio::{Flavor, Runtime};
 use runner::trace;
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -43,78 +47,38 @@ impl Transaction for Txn {
     }
 }
 
-fn two_phase_error(error: TwoPCError) -> CommitError {
-    match error {
-        TwoPCError::Aborted => CommitError::Aborted,
-        TwoPCError::Timeout => CommitError::Timeout,
-        TwoPCError::ParticipantFailed => CommitError::ParticipantFailed,
-    }
-}
-
-fn three_phase_error(error: ThreePCError) -> CommitError {
-    match error {
-        ThreePCError::Aborted => CommitError::Aborted,
-        ThreePCError::Timeout => CommitError::Timeout,
-        ThreePCError::ParticipantFailed => CommitError::ParticipantFailed,
-    }
-}
-
-fn phase(phase: &TwoPCPhase) -> Phase {
-    match phase {
-        TwoPCPhase::Prepare => Phase::Prepare,
-        TwoPCPhase::Commit => Phase::Commit,
-        TwoPCPhase::Abort => Phase::Abort,
-    }
-}
-
-fn to_phase(phase: Phase) -> TwoPCPhase {
-    match phase {
-        Phase::Prepare => TwoPCPhase::Prepare,
-        Phase::Commit => TwoPCPhase::Commit,
-        Phase::Abort => TwoPCPhase::Abort,
-    }
-}
-
-fn states(states: &[Progress]) -> Vec<ParticipantState> {
-    let state = |state: &Progress| match state {
-        Progress::Initial => ParticipantState::Initial,
-        Progress::Ready => ParticipantState::Ready,
-        Progress::PreCommitted => ParticipantState::PreCommitted,
-        Progress::Committed => ParticipantState::Committed,
-        Progress::Aborted => ParticipantState::Aborted,
-    };
-    states.iter().map(state).collect()
-}
-
-/// Returns the phases in a log.
-fn phases(log: &TransactionLog) -> Vec<Phase> {
-    log.records().iter().map(|record| phase(&record.phase)).collect()
-}
-
-fn records(log: &TransactionLog) -> Vec<(String, Phase)> {
-    log.records()
-        .into_iter()
-        .map(|record| (record.txn, phase(&record.phase)))
-        .collect()
-}
-
-/// Collects the effects of a `recover` that returned `decisions`.
-async fn observe(decisions: Vec<(String, TwoPCPhase)>, group: &Group, log: &TransactionLog) -> Recovery {
-    let decisions = decisions
-        .into_iter()
-        .map(|(txn, decision)| (txn, phase(&decision)))
-        .collect();
+/// Collects the effects of a `recover` that has returned `returned`: its requests to `group`, even
+/// late ones, and the `log` afterwards.
+async fn observe_recovery(returned: Vec<(String, TwoPCPhase)>, group: &Group, log: &TransactionLog) -> Recovery {
     trace::local(COORDINATOR, "recover returns");
+
+    let mut decisions = Vec::new();
+    for (txn, decision) in returned {
+        decisions.push((txn, from_phase(&decision)));
+    }
+
     Recovery {
         decisions,
-        received: group.settle().await,
+        received: group.take_all_requests().await,
         log: records(log),
     }
 }
 
+/// Returns a coordinator of `group` with the usual timeout, which shares `log`.
+fn coordinator_with_log(group: &Group, log: &TransactionLog) -> TwoPhaseCoordinator {
+    TwoPhaseCoordinator::with_log(group.handles(), REPLY_TIMEOUT, log.clone())
+}
+
+/// Shows in the diagram that a new coordinator replaces a crashed one.
+fn trace_restart() {
+    trace::crash(COORDINATOR);
+    trace::restart(COORDINATOR);
+}
+
 impl Driver {
-    fn wait<T>(&self, answer: impl Future<Output = T>) -> T {
-        self.runtime.block_on(answer)
+    /// Runs `future` to its end, in virtual time.
+    fn wait<T>(&self, future: impl Future<Output = T>) -> T {
+        self.runtime.block_on(future)
     }
 }
 
@@ -123,25 +87,33 @@ impl Transactions for Driver {
         self.wait(async {
             let group = Group::spawn(&scenario);
             let mut coordinator = TwoPhaseCoordinator::new(group.handles(), Duration::from_millis(scenario.timeout));
-            let mut results = Vec::new();
+
+            let mut returns = Vec::new();
             for txn in 0..scenario.transactions.len() {
-                let result = coordinator.execute(Txn(txn as Id)).await.map_err(two_phase_error);
+                let result = coordinator.execute(Txn(txn as Id)).await.map_err(from_two_phase_error);
                 trace::local(COORDINATOR, format_args!("{result:?}"));
-                results.push((result, group.now()));
+                returns.push(Returned {
+                    result,
+                    at_ms: group.elapsed_ms(),
+                });
             }
-            group.runs(results).await
+            group.collect_runs(returns).await
         })
     }
 
     fn log_of(&mut self, transactions: Vec<Vec<Behavior>>) -> Vec<(String, Phase)> {
         self.wait(async {
             let count = transactions.len();
-            let (group, log) = (Group::new(transactions), TransactionLog::new());
-            let mut coordinator = TwoPhaseCoordinator::with_log(group.handles(), REPLY_TIMEOUT, log.clone());
+            let group = Group::new(transactions);
+            let log = TransactionLog::new();
+            let mut coordinator = coordinator_with_log(&group, &log);
+
             for txn in 0..count {
                 let _ = coordinator.execute(Txn(txn as Id)).await;
             }
-            group.settle().await;
+
+            // A background task may still write to the log.
+            group.wait_for_late_requests().await;
             records(&log)
         })
     }
@@ -159,43 +131,52 @@ impl Transactions for Driver {
 
     fn recover(&mut self, behaviors: Vec<Behavior>, messages: u8) -> Crash {
         self.wait(async {
-            let (group, log) = (Group::new(vec![behaviors]), TransactionLog::new());
-            let watched = log.clone();
-            group.watch(Box::new(move || phases(&watched)));
-            let mut first = TwoPhaseCoordinator::with_log(group.handles(), REPLY_TIMEOUT, log.clone());
+            let group = Group::new(vec![behaviors]);
+            let log = TransactionLog::new();
+            let watched_log = log.clone();
+            participants::watch_log(Box::new(move || phases(&watched_log)));
+
+            // The crash drops the future of `execute`, and then the coordinator.
+            let mut coordinator = coordinator_with_log(&group, &log);
             tokio::select! {
                 biased;
-                () = group.wait_for(messages) => {}
-                _ = first.execute(Txn(0)) => {}
+                () = group.wait_for_requests(messages) => {}
+                _ = coordinator.execute(Txn(0)) => {}
             }
-            drop(first);
-            // Requests already sent must not count as sent by the recovery.
+            drop(coordinator);
+
+            // Requests that are on their way must not count as sent by the recovery.
             tokio::time::sleep(Duration::from_millis(1)).await;
-            trace::crash(COORDINATOR);
-            trace::restart(COORDINATOR);
-            let (before, logged) = (group.take(), phases(&log));
-            let mut second = TwoPhaseCoordinator::with_log(group.handles(), REPLY_TIMEOUT, log.clone());
+            trace_restart();
+            let requests_before_crash = group.take_requests();
+            let log_at_crash = phases(&log);
+
+            let mut successor = coordinator_with_log(&group, &log);
+            let decisions = successor.recover().await;
             Crash {
-                before,
-                log: logged,
-                recovery: observe(second.recover().await, &group, &log).await,
+                before: requests_before_crash,
+                log: log_at_crash,
+                recovery: observe_recovery(decisions, &group, &log).await,
             }
         })
     }
 
     fn crash_on_send(&mut self, point: CrashPoint) -> Option<(Message, Vec<Phase>)> {
         self.wait(async {
-            let (other, votes_first) = match point {
-                CrashPoint::Decision(behavior) => (behavior, true),
-                CrashPoint::Prepare | CrashPoint::Recovery => (Behavior::Yes, false),
+            let other_behavior = match point {
+                CrashPoint::Decision(behavior) => behavior,
+                CrashPoint::Prepare | CrashPoint::Recovery => Behavior::Yes,
             };
-            let group = Group::new(vec![vec![Behavior::Yes, other]]);
-            let (watched, requests) = ParticipantHandle::new("p0");
+            let group = Group::new(vec![vec![Behavior::Yes, other_behavior]]);
+
+            // The driver itself plays the first participant, whose channel causes the crash.
+            let (first_participant, requests) = ParticipantHandle::new("p0");
             let mut handles = group.handles();
-            handles[0] = watched;
+            handles[0] = first_participant;
+
             let mut log = TransactionLog::new();
             let mut coordinator = TwoPhaseCoordinator::with_log(handles, REPLY_TIMEOUT, log.clone());
-            let run = async {
+            let operation = async {
                 if point == CrashPoint::Recovery {
                     log.log_phase(&name("txn", 0), TwoPCPhase::Prepare);
                     coordinator.recover().await;
@@ -203,57 +184,76 @@ impl Transactions for Driver {
                     let _ = coordinator.execute(Txn(0)).await;
                 }
             };
-            let sent = crash::on_send(pin!(run), requests, votes_first).await?;
+
+            let must_vote_first = matches!(point, CrashPoint::Decision(_));
+            let sent = crash::on_send(pin!(operation), requests, must_vote_first).await?;
             trace::message(COORDINATOR, "p0", format_args!("{sent:?}"));
             trace::crash(COORDINATOR);
+
             // Sending under the log's lock is allowed, and the crash then poisons that lock.
-            Some((sent, catch_unwind(AssertUnwindSafe(|| phases(&log))).ok()?))
+            let logged = catch_unwind(AssertUnwindSafe(|| phases(&log))).ok()?;
+            Some((sent, logged))
         })
     }
 
     fn recover_all(&mut self, records: Vec<(Id, Phase)>, behaviors: Vec<Behavior>, again: bool) -> Vec<Recovery> {
         self.wait(async {
-            let (group, mut log) = (Group::new(vec![behaviors]), TransactionLog::new());
+            let group = Group::new(vec![behaviors]);
+            let mut log = TransactionLog::new();
             for (txn, phase) in records {
                 log.log_phase(&name("txn", txn), to_phase(phase));
             }
-            let mut first = TwoPhaseCoordinator::with_log(group.handles(), REPLY_TIMEOUT, log.clone());
-            let mut recoveries = vec![observe(first.recover().await, &group, &log).await];
-            if again {
-                let _ = first.execute(Txn(EXECUTED)).await;
-                group.settle().await;
-                log.log_phase(&name("txn", UNDECIDED), TwoPCPhase::Prepare);
-                recoveries.push(observe(first.recover().await, &group, &log).await);
-                drop(first);
-                trace::crash(COORDINATOR);
-                trace::restart(COORDINATOR);
-                let mut successor = TwoPhaseCoordinator::with_log(group.handles(), REPLY_TIMEOUT, log.clone());
-                recoveries.push(observe(successor.recover().await, &group, &log).await);
+
+            let mut coordinator = coordinator_with_log(&group, &log);
+            let first = observe_recovery(coordinator.recover().await, &group, &log).await;
+            if !again {
+                return vec![first];
             }
-            recoveries
+
+            // The requests of this transaction are discarded, because they are part of no recovery.
+            let _ = coordinator.execute(Txn(EXECUTED)).await;
+            group.take_all_requests().await;
+
+            log.log_phase(&name("txn", UNDECIDED), TwoPCPhase::Prepare);
+            let second = observe_recovery(coordinator.recover().await, &group, &log).await;
+
+            drop(coordinator);
+            trace_restart();
+            let mut successor = coordinator_with_log(&group, &log);
+            let third = observe_recovery(successor.recover().await, &group, &log).await;
+
+            vec![first, second, third]
         })
     }
 
-    fn terminate_two(&mut self, states: Vec<Progress>) -> Option<Phase> {
-        TwoPhaseCoordinator::terminate(&self::states(&states)).map(|decision| phase(&decision))
+    fn terminate_two(&mut self, states: Vec<SurvivorState>) -> Option<Phase> {
+        let decision = TwoPhaseCoordinator::terminate(&to_states(&states))?;
+        Some(from_phase(&decision))
     }
 
     fn three_phases(&mut self, scenario: Scenario) -> Vec<Run> {
         self.wait(async {
             let group = Group::spawn(&scenario);
             let mut coordinator = ThreePhaseCoordinator::new(group.handles(), Duration::from_millis(scenario.timeout));
-            let mut results = Vec::new();
+
+            let mut returns = Vec::new();
             for txn in 0..scenario.transactions.len() {
-                let result = coordinator.execute(Txn(txn as Id)).await.map_err(three_phase_error);
+                let result = coordinator
+                    .execute(Txn(txn as Id))
+                    .await
+                    .map_err(from_three_phase_error);
                 trace::local(COORDINATOR, format_args!("{result:?}"));
-                results.push((result, group.now()));
+                returns.push(Returned {
+                    result,
+                    at_ms: group.elapsed_ms(),
+                });
             }
-            group.runs(results).await
+            group.collect_runs(returns).await
         })
     }
 
-    fn terminate_three(&mut self, states: Vec<Progress>) -> ThreePhase {
-        match ThreePhaseCoordinator::terminate(&self::states(&states)) {
+    fn terminate_three(&mut self, states: Vec<SurvivorState>) -> ThreePhase {
+        match ThreePhaseCoordinator::terminate(&to_states(&states)) {
             ThreePCPhase::CanCommit => ThreePhase::CanCommit,
             ThreePCPhase::PreCommit => ThreePhase::PreCommit,
             ThreePCPhase::DoCommit => ThreePhase::DoCommit,
@@ -261,21 +261,24 @@ impl Transactions for Driver {
         }
     }
 
-    fn saga(&mut self, plan: Vec<Plan>) -> (Vec<Call>, Result<(), Error>) {
+    fn saga(&mut self, plan: Vec<PlannedStep>) -> (Vec<Call>, Result<(), Error>) {
         let mut saga = SagaOrchestrator::new();
         let calls = sagas::add_steps(&mut saga, &plan);
         let result = self.wait(saga.execute()).map_err(sagas::from_error);
         (calls.try_iter().collect(), result)
     }
 
-    fn saga_events(&mut self, id: Option<String>, plan: Vec<Plan>) -> Vec<Event> {
-        let mut saga = id.map_or_else(SagaOrchestrator::new, |id| SagaOrchestrator::with_id(&id));
+    fn saga_events(&mut self, id: Option<String>, plan: Vec<PlannedStep>) -> Vec<Event> {
+        let mut saga = match id {
+            Some(id) => SagaOrchestrator::with_id(&id),
+            None => SagaOrchestrator::new(),
+        };
         sagas::add_steps(&mut saga, &plan);
         let _ = self.wait(saga.execute());
         saga.events().events().iter().map(sagas::from_event).collect()
     }
 
-    fn saga_state(&mut self, plan: Vec<Plan>) -> State {
+    fn saga_state(&mut self, plan: Vec<PlannedStep>) -> State {
         let mut saga = SagaOrchestrator::new();
         sagas::add_steps(&mut saga, &plan);
         let _ = self.wait(saga.execute());
@@ -291,9 +294,12 @@ impl Transactions for Driver {
     }
 
     fn rebuild(&mut self, id: String, events: Vec<Event>) -> State {
-        let (mut store, half) = (SagaEventStore::new(), events.len() / 2);
+        let mut store = SagaEventStore::new();
+        let halfway = events.len() / 2;
+
         for (index, event) in events.into_iter().enumerate() {
-            if index == half {
+            if index == halfway {
+                // A store that caches this state must not return it at the end.
                 let _ = store.rebuild_state(&id);
             }
             store.append(sagas::to_event(event));

@@ -6,7 +6,7 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-/// The usual timeout. Rounding it to seconds changes it.
+/// The usual timeout, in milliseconds. A coordinator that rounds it to seconds changes it.
 pub const TIMEOUT: u64 = 800;
 
 /// The number of a transaction, saga or saga step; see [`name`].
@@ -17,21 +17,42 @@ pub const EXECUTED: Id = 9000;
 /// The transaction that `recover_all` then logs without a decision.
 pub const UNDECIDED: Id = 9001;
 
+/// The number with whose [`name`], such as `txn-1`, the unusual names are easy to confuse.
+pub const CONFUSABLE: Id = 1;
+/// The number whose [`name`] is a prefix of all ordinary names.
+pub const WITHOUT_NUMBER: Id = 6;
+/// The number whose [`name`] is that of [`CONFUSABLE`] in upper case.
+pub const UPPER_CASE: Id = 7;
+/// The number whose [`name`] is that of [`CONFUSABLE`] followed by a space.
+pub const PADDED: Id = 8;
+/// The number whose [`name`] ends with that of [`CONFUSABLE`].
+pub const PREFIXED: Id = 9;
+/// The number whose [`name`] starts with that of [`CONFUSABLE`].
+pub const SUFFIXED: Id = 10;
 /// The number whose [`name`] is the empty string.
 pub const UNNAMED: Id = 11;
+/// A number whose [`name`] is long.
+pub const LONG: Id = 12;
+/// The number whose [`name`] differs from that of [`LONG`] only in the last character.
+pub const OTHER_LONG: Id = 13;
+/// The number whose [`name`] is that of [`CONFUSABLE`] with a leading zero.
+pub const LEADING_ZERO: Id = 14;
 /// From this number on, no [`name`] is unusual.
 pub const FIRST_ORDINARY: Id = 15;
 
-/// Returns a name such as `txn-2`. A few numbers give names that are easy to confuse.
+/// Returns the name of the transaction, saga or step with the number `id`, such as `txn-2` if
+/// `kind` is `txn`. A few numbers give names that are easy to confuse.
 pub fn name(kind: &str, id: Id) -> String {
+    const REPEATS_IN_A_LONG_NAME: usize = 22;
+
     match id {
-        6 => kind.to_owned(),
-        7 => format!("{}-1", kind.to_uppercase()),
-        8 => format!("{kind}-1 "),
-        9 => format!("é:a/{kind}-1"),
+        WITHOUT_NUMBER => kind.to_owned(),
+        UPPER_CASE => format!("{}-{CONFUSABLE}", kind.to_uppercase()),
+        PADDED => format!("{kind}-{CONFUSABLE} "),
+        PREFIXED => format!("é:a/{kind}-{CONFUSABLE}"),
         UNNAMED => String::new(),
-        12 | 13 => format!("{}{id}", kind.repeat(22)),
-        14 => format!("{kind}-01"),
+        LONG | OTHER_LONG => format!("{}{id}", kind.repeat(REPEATS_IN_A_LONG_NAME)),
+        LEADING_ZERO => format!("{kind}-0{CONFUSABLE}"),
         _ => format!("{kind}-{id}"),
     }
 }
@@ -88,7 +109,7 @@ pub struct Received {
     /// The time since the transaction or the step began.
     pub at_ms: u64,
     /// Whether this is a decision that the watched log did not contain yet.
-    pub unlogged: bool,
+    pub is_unlogged: bool,
 }
 
 /// `TwoPCError` or `ThreePCError`.
@@ -122,7 +143,7 @@ pub enum ThreePhase {
 /// `ParticipantState`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[allow(missing_docs, reason = "the variants mirror the API")]
-pub enum Progress {
+pub enum SurvivorState {
     Initial,
     Ready,
     PreCommitted,
@@ -205,7 +226,7 @@ pub enum Outcome {
 }
 
 impl Outcome {
-    /// Returns the result of `call`.
+    /// Returns the result that the callback `call` gives with this outcome. An error names `call`.
     pub fn result(self, call: Call) -> Result<(), Error> {
         let error = Error::StepFailed(format!("{call:?} failed"));
         match self {
@@ -221,7 +242,7 @@ impl Outcome {
 
 /// A scripted step of a saga.
 #[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Plan {
+pub struct PlannedStep {
     /// The number of its name.
     pub step: Id,
     /// The outcome of its action.
@@ -242,7 +263,7 @@ pub enum Call {
 /// The variant of a `SagaEvent`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[allow(missing_docs, reason = "the variants mirror the API")]
-pub enum Kind {
+pub enum EventKind {
     StepStarted,
     StepCompleted,
     StepFailed,
@@ -254,7 +275,7 @@ pub enum Kind {
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[allow(missing_docs, reason = "the fields mirror the API")]
 pub struct Event {
-    pub kind: Kind,
+    pub kind: EventKind,
     pub saga_id: String,
     pub step: String,
 }
@@ -271,19 +292,56 @@ pub struct State {
     pub compensated: Vec<String>,
 }
 
+/// Renders `scenario` as calls on the type named `coordinator`.
 fn show_executions(coordinator: &str, scenario: &Scenario) -> String {
-    let Scenario {
-        timeout,
-        transactions,
-        same_name,
-    } = scenario;
-    let names = if *same_name { " /* all named \"p\" */" } else { "" };
-    match transactions.as_slice() {
-        [only] => format!("{coordinator}::new({only:?}{names}, {timeout}ms).execute(txn).await"),
-        all => format!(
-            "let mut c = {coordinator}::new(participants{names}, {timeout}ms); for txn in {all:?} {{ c.execute(txn).await }}"
+    let timeout = scenario.timeout;
+    let names = if scenario.same_name {
+        " /* all named \"p\" */"
+    } else {
+        ""
+    };
+
+    match scenario.transactions.as_slice() {
+        [behaviors] => format!("{coordinator}::new({behaviors:?}{names}, {timeout}ms).execute(txn).await"),
+        transactions => format!(
+            "let mut c = {coordinator}::new(participants{names}, {timeout}ms); \
+             for txn in {transactions:?} {{ c.execute(txn).await }}"
         ),
     }
+}
+
+/// Renders the recovery from a log of `records`, and with `again` the two later recoveries.
+fn show_recoveries(records: &[(Id, Phase)], behaviors: &[Behavior], again: bool) -> String {
+    let mut log = Vec::new();
+    for (txn, phase) in records {
+        log.push((name("txn", *txn), phase));
+    }
+
+    let mut statements = vec![
+        format!("let mut c = TwoPhaseCoordinator::with_log({behaviors:?}, {TIMEOUT}ms, {log:?})"),
+        "c.recover().await".to_owned(),
+    ];
+    if again {
+        statements.extend([
+            format!("c.execute(\"txn-{EXECUTED}\").await"),
+            format!("log.log_phase(\"txn-{UNDECIDED}\", Prepare)"),
+            "c.recover().await".to_owned(),
+            "successor.recover().await".to_owned(),
+        ]);
+    }
+    statements.join("; ")
+}
+
+/// Renders the execution of a saga with an optional `id`, and the reading of its events.
+fn show_saga_events(id: Option<&str>, plan: &[PlannedStep]) -> String {
+    let constructor = match id {
+        Some(id) => format!("with_id({id:?})"),
+        None => "new()".to_owned(),
+    };
+    format!(
+        "let mut saga = SagaOrchestrator::{constructor}; /* steps: {plan:?} */ saga.execute().await; \
+         saga.events().events()"
+    )
 }
 
 runner::protocol! {
@@ -309,27 +367,24 @@ runner::protocol! {
         /// Recovers from a log. With `again`, adds [`EXECUTED`] and [`UNDECIDED`] and recovers
         /// twice more: with the same coordinator, then with a new one.
         fn recover_all(records: Vec<(Id, Phase)>, behaviors: Vec<Behavior>, again: bool) -> Vec<Recovery> => {
-            let log: Vec<_> = records.iter().map(|(txn, phase)| (name("txn", *txn), phase)).collect();
-            let more = format!("; c.execute(\"txn-{EXECUTED}\").await; log.log_phase(\"txn-{UNDECIDED}\", Prepare); c.recover().await; successor.recover().await");
-            format!("let mut c = TwoPhaseCoordinator::with_log({behaviors:?}, {TIMEOUT}ms, {log:?}); c.recover().await{}", if *again { &more } else { "" })
+            show_recoveries(records, behaviors, *again)
         };
         /// Applies the termination rule of two-phase commit.
-        fn terminate_two(states: Vec<Progress>) -> Option<Phase> => "TwoPhaseCoordinator::terminate(&{states:?})";
+        fn terminate_two(states: Vec<SurvivorState>) -> Option<Phase> => "TwoPhaseCoordinator::terminate(&{states:?})";
 
         /// Executes transactions with three-phase commit.
         fn three_phases(scenario: Scenario) -> Vec<Run> => { show_executions("ThreePhaseCoordinator", scenario) };
         /// Applies the termination rule of three-phase commit.
-        fn terminate_three(states: Vec<Progress>) -> ThreePhase => "ThreePhaseCoordinator::terminate(&{states:?})";
+        fn terminate_three(states: Vec<SurvivorState>) -> ThreePhase => "ThreePhaseCoordinator::terminate(&{states:?})";
 
         /// Executes a saga. Returns its calls and its result.
-        fn saga(plan: Vec<Plan>) -> (Vec<Call>, Result<(), Error>) => "/* steps: {plan:?} */ saga.execute().await";
+        fn saga(plan: Vec<PlannedStep>) -> (Vec<Call>, Result<(), Error>) => "/* steps: {plan:?} */ saga.execute().await";
         /// Executes a saga from `with_id`, or from `new` if there is no ID, and returns its events.
-        fn saga_events(id: Option<String>, plan: Vec<Plan>) -> Vec<Event> => {
-            let new = id.as_ref().map_or("new()".to_owned(), |id| format!("with_id({id:?})"));
-            format!("let mut saga = SagaOrchestrator::{new}; /* steps: {plan:?} */ saga.execute().await; saga.events().events()")
+        fn saga_events(id: Option<String>, plan: Vec<PlannedStep>) -> Vec<Event> => {
+            show_saga_events(id.as_deref(), plan)
         };
         /// Executes a saga and rebuilds its state from its own store.
-        fn saga_state(plan: Vec<Plan>) -> State => "/* steps: {plan:?} */ saga.execute().await; saga.events().rebuild_state(\"saga\")";
+        fn saga_state(plan: Vec<PlannedStep>) -> State => "/* steps: {plan:?} */ saga.execute().await; saga.events().rebuild_state(\"saga\")";
         /// Appends events to a store and reads them back.
         fn store(events: Vec<Event>) -> Vec<Event> => "for event in {events:?} {{ store.append(event); }} store.events()";
         /// Appends events to a store and rebuilds a state, both halfway and at the end.
@@ -346,11 +401,11 @@ impl fmt::Debug for Received {
             "p{} gets {:?}({:?}) at {} ms",
             self.by, self.message, self.txn, self.at_ms
         )?;
-        f.write_str(if self.unlogged { " (not in the log)" } else { "" })
+        f.write_str(if self.is_unlogged { " (not in the log)" } else { "" })
     }
 }
 
-impl fmt::Debug for Plan {
+impl fmt::Debug for PlannedStep {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{:?}: {:?}", name("step", self.step), self.action)?;
         if self.compensation != Outcome::Ok {

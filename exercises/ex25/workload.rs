@@ -3,8 +3,9 @@
 use ex25::{ParticipantHandle, ParticipantRequest, ParticipantVote, Transaction, TwoPhaseCoordinator};
 use runner::Work;
 use runner::aio::{Flavor, Runtime};
-use std::sync::mpsc::channel;
+use std::sync::mpsc::{Sender, channel};
 use std::time::Duration;
+use tokio::sync::mpsc::UnboundedReceiver;
 use tokio::time::{Instant, sleep};
 
 runner::workloads! { requests, duration }
@@ -19,43 +20,61 @@ impl Transaction for Transfer {
     }
 }
 
-/// Commits among `size` participants. Returns the requests sent and the virtual milliseconds taken.
-fn commit(size: usize) -> (u64, u64) {
+/// The cost of one commit.
+struct Cost {
+    requests: u64,
+    virtual_ms: u64,
+}
+
+/// Runs a participant that votes to commit and acknowledges at once. Reports each request to
+/// `counter`.
+async fn agree_to_everything(mut requests: UnboundedReceiver<ParticipantRequest>, counter: Sender<()>) {
+    while let Some(request) = requests.recv().await {
+        let _ = counter.send(());
+        match request {
+            ParticipantRequest::Prepare { reply, .. } => drop(reply.send(ParticipantVote::VoteCommit)),
+            ParticipantRequest::Commit { reply, .. } => drop(reply.send(())),
+            _ => {}
+        }
+    }
+}
+
+/// Commits one transaction among `size` participants, and returns its cost.
+fn commit(size: usize) -> Cost {
     Runtime::new(Flavor::Paused).block_on(async {
-        let (sender, received) = channel();
+        let (counter, counted) = channel();
         let mut handles = Vec::new();
         for index in 0..size {
-            let (handle, mut requests) = ParticipantHandle::new(&format!("p{index}"));
-            let sender = sender.clone();
+            let (handle, requests) = ParticipantHandle::new(&format!("p{index}"));
             handles.push(handle);
-            runner::task::spawn(async move {
-                while let Some(request) = requests.recv().await {
-                    let _ = sender.send(());
-                    match request {
-                        ParticipantRequest::Prepare { reply, .. } => drop(reply.send(ParticipantVote::VoteCommit)),
-                        ParticipantRequest::Commit { reply, .. } => drop(reply.send(())),
-                        _ => {}
-                    }
-                }
-            });
+            runner::task::spawn(agree_to_everything(requests, counter.clone()));
         }
-        let (mut coordinator, start) = (TwoPhaseCoordinator::new(handles, TIMEOUT), Instant::now());
+
+        let mut coordinator = TwoPhaseCoordinator::new(handles, TIMEOUT);
+        let start = Instant::now();
         let result = coordinator.execute(Transfer).await;
-        let took = start.elapsed();
+        let duration = start.elapsed();
+
+        // Requests may arrive after `execute` has returned.
         sleep(TIMEOUT).await;
-        let requests = received.try_iter().count();
+        let requests = counted.try_iter().count();
+        let is_committed_everywhere = result.is_ok() && requests >= 2 * size;
         assert!(
-            result.is_ok() && requests >= 2 * size,
+            is_committed_everywhere,
             "the transaction must commit at every participant"
         );
-        (requests as u64, took.as_millis() as u64)
+
+        Cost {
+            requests: requests as u64,
+            virtual_ms: duration.as_millis() as u64,
+        }
     })
 }
 
 fn requests(size: usize) -> Work {
-    runner::work(move || commit(size).0)
+    runner::work(move || commit(size).requests)
 }
 
 fn duration(size: usize) -> Work {
-    runner::work(move || commit(size).1)
+    runner::work(move || commit(size).virtual_ms)
 }

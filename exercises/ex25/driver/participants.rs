@@ -1,7 +1,7 @@
 //! Scripted participants, which record the requests that they receive.
 
-use ex25::{ParticipantHandle, ParticipantRequest, ParticipantVote};
-use ex25_protocol::{Behavior, CommitError, Message, Phase, Received, Run, Scenario, TIMEOUT, name};
+use ex25::{ParticipantRequest, ParticipantVote};
+use ex25_protocol::{Behavior, Id, Message, Phase, Received, Scenario, name};
 use runner::trace;
 use std::cell::RefCell;
 use std::collections::HashMap;
@@ -18,174 +18,121 @@ pub(super) type ReadLog = Box<dyn Fn() -> Vec<Phase>>;
 
 thread_local! {
     /// The watched log. The participants' tasks cannot own it, because it need not be `Send`.
-    static LOG: RefCell<Option<ReadLog>> = const { RefCell::new(None) };
+    static WATCHED_LOG: RefCell<Option<ReadLog>> = const { RefCell::new(None) };
+}
+
+/// Makes the participants look up each decision in a log when the decision arrives.
+pub(super) fn watch_log(read_log: ReadLog) {
+    // A missing part of the API must fail the step, rather than go unnoticed in a task.
+    read_log();
+    WATCHED_LOG.set(Some(read_log));
+}
+
+pub(super) fn stop_watching_log() {
+    drop(WATCHED_LOG.take());
+}
+
+/// Returns the phases in the watched log, or `None` if no log is watched.
+fn read_watched_log() -> Option<Vec<Phase>> {
+    WATCHED_LOG.with_borrow(|watched| {
+        let read_log = watched.as_ref()?;
+        Some(read_log())
+    })
 }
 
 /// The state shared by the participants of a group.
-struct Shared {
-    scenario: Scenario,
-    /// The index of each transaction ID.
+pub(super) struct Shared {
+    pub(super) scenario: Scenario,
+    /// The index in the scenario of each transaction ID.
     indices: HashMap<String, usize>,
     start: Instant,
     received: Mutex<Vec<Received>>,
-    changed: Notify,
+    request_arrived: Notify,
 }
 
 impl Shared {
-    fn received(&self) -> MutexGuard<'_, Vec<Received>> {
+    pub(super) fn new(scenario: &Scenario) -> Self {
+        let mut indices = HashMap::new();
+        for index in 0..scenario.transactions.len() {
+            indices.insert(name("txn", index as Id), index);
+        }
+
+        Self {
+            scenario: scenario.clone(),
+            indices,
+            start: Instant::now(),
+            received: Mutex::default(),
+            request_arrived: Notify::new(),
+        }
+    }
+
+    /// Locks the list of requests, which are in order of arrival.
+    pub(super) fn received(&self) -> MutexGuard<'_, Vec<Received>> {
         self.received.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn now(&self) -> u64 {
+    /// Returns the virtual time since the group was spawned.
+    pub(super) fn elapsed_ms(&self) -> u64 {
         self.start.elapsed().as_millis() as u64
     }
 
-    /// Returns the index of a transaction. Unknown ones are treated like the first.
-    fn index(&self, txn: &str) -> usize {
+    /// Returns the index of a transaction in the scenario. An unknown ID counts as the first.
+    pub(super) fn index_of(&self, txn: &str) -> usize {
         self.indices.get(txn).copied().unwrap_or(0)
     }
 
-    fn record(&self, by: usize, message: Message, txn: String) {
-        let log = LOG.with_borrow(|read| read.as_ref().map(|read| read()));
-        if let Some(log) = &log {
-            trace::state(COORDINATOR, format_args!("log {log:?}"));
-        }
-        trace::message(COORDINATOR, format_args!("p{by}"), format_args!("{message:?} {txn}"));
-        let (state, decision) = match message {
-            Message::Prepare | Message::CanCommit => ("voting", None),
-            Message::PreCommit => ("pre-committed", None),
-            Message::Commit => ("committed", Some(Phase::Commit)),
-            Message::Abort => ("aborted", Some(Phase::Abort)),
+    /// Records that `participant` has received `message`, and whether the watched log lacks the
+    /// decision that `message` announces.
+    fn record(&self, participant: usize, message: Message, txn: String) {
+        let log = read_watched_log();
+        trace_request(participant, message, &txn, log.as_deref());
+
+        let is_unlogged = match (log, message) {
+            (Some(log), Message::Commit) => !log.contains(&Phase::Commit),
+            (Some(log), Message::Abort) => !log.contains(&Phase::Abort),
+            _ => false,
         };
-        trace::state(format_args!("p{by}"), state);
-        let unlogged = log
-            .zip(decision)
-            .is_some_and(|(log, decision)| !log.contains(&decision));
         self.received().push(Received {
-            by,
+            by: participant,
             message,
             txn,
-            at_ms: self.now(),
-            unlogged,
+            at_ms: self.elapsed_ms(),
+            is_unlogged,
         });
-        self.changed.notify_waiters();
+        self.request_arrived.notify_waiters();
     }
 
     /// Waits until `count` requests have arrived.
-    async fn wait_for(&self, count: usize) {
+    pub(super) async fn wait_for_requests(&self, count: usize) {
         loop {
-            let changed = self.changed.notified();
+            // Created before the test, so that no arrival in between is missed.
+            let next_arrival = self.request_arrived.notified();
             if self.received().len() >= count {
                 return;
             }
-            changed.await;
+            next_arrival.await;
         }
     }
 }
 
-/// The participants of a coordinator.
-pub(super) struct Group {
-    handles: Vec<ParticipantHandle>,
-    shared: Arc<Shared>,
-}
-
-impl Group {
-    /// Spawns participants for the usual timeout.
-    pub(super) fn new(transactions: Vec<Vec<Behavior>>) -> Self {
-        Self::spawn(&Scenario {
-            timeout: TIMEOUT,
-            transactions,
-            same_name: false,
-        })
+/// Draws a request in the diagram, with the watched `log` and the participant's new state.
+fn trace_request(participant: usize, message: Message, txn: &str, log: Option<&[Phase]>) {
+    if let Some(log) = log {
+        trace::state(COORDINATOR, format_args!("log {log:?}"));
     }
+    trace::message(
+        COORDINATOR,
+        format_args!("p{participant}"),
+        format_args!("{message:?} {txn}"),
+    );
 
-    pub(super) fn spawn(scenario: &Scenario) -> Self {
-        // A missing part of the API must fail the step, rather than go unnoticed in a task.
-        accept(ParticipantRequest::Prepare {
-            txn: String::new(),
-            reply: oneshot::channel().0,
-        });
-        let shared = Arc::new(Shared {
-            scenario: scenario.clone(),
-            indices: (0..scenario.transactions.len())
-                .map(|txn| (name("txn", txn as u16), txn))
-                .collect(),
-            start: Instant::now(),
-            received: Mutex::default(),
-            changed: Notify::new(),
-        });
-        trace::state(COORDINATOR, "running");
-        let mut handles = Vec::new();
-        for (index, behavior) in scenario.transactions.iter().take(1).flatten().enumerate() {
-            let name = format!("p{index}");
-            let (handle, requests) = ParticipantHandle::new(if scenario.same_name { "p" } else { &name });
-            trace::state(&name, "initial");
-            if *behavior == Behavior::Gone {
-                trace::crash(name);
-            } else {
-                runner::task::spawn(serve(index, requests, Arc::clone(&shared)));
-            }
-            handles.push(handle);
-        }
-        Self { handles, shared }
-    }
-
-    /// Makes the participants look up each decision in a log when it arrives.
-    pub(super) fn watch(&self, log: ReadLog) {
-        // As in `spawn`, a missing API must fail the step.
-        log();
-        LOG.set(Some(log));
-    }
-
-    pub(super) fn handles(&self) -> Vec<ParticipantHandle> {
-        self.handles.clone()
-    }
-
-    /// Returns the time since the group was spawned.
-    pub(super) fn now(&self) -> u64 {
-        self.shared.now()
-    }
-
-    /// Waits until `count` requests have arrived.
-    pub(super) async fn wait_for(&self, count: u8) {
-        self.shared.wait_for(count.into()).await;
-    }
-
-    /// Removes and returns the requests received so far.
-    pub(super) fn take(&self) -> Vec<Received> {
-        std::mem::take(&mut *self.shared.received())
-    }
-
-    /// Like [`Self::take`], after waiting for late requests.
-    pub(super) async fn settle(&self) -> Vec<Received> {
-        sleep(Duration::from_millis(20 * self.shared.scenario.timeout.max(TIMEOUT))).await;
-        self.take()
-    }
-
-    /// Combines the result and end time of each transaction with its requests.
-    pub(super) async fn runs(&self, results: Vec<(Result<(), CommitError>, u64)>) -> Vec<Run> {
-        let (mut starts, mut runs) = (vec![0], Vec::new());
-        for (result, end) in results {
-            runs.push(Run {
-                result,
-                received: Vec::new(),
-                took_ms: end - starts[runs.len()],
-            });
-            starts.push(end);
-        }
-        for mut request in self.settle().await {
-            let index = self.shared.index(&request.txn);
-            request.at_ms = request.at_ms.saturating_sub(starts[index]);
-            runs[index].received.push(request);
-        }
-        runs
-    }
-}
-
-impl Drop for Group {
-    fn drop(&mut self) {
-        drop(LOG.take());
-    }
+    let state = match message {
+        Message::Prepare | Message::CanCommit => "voting",
+        Message::PreCommit => "pre-committed",
+        Message::Commit => "committed",
+        Message::Abort => "aborted",
+    };
+    trace::state(format_args!("p{participant}"), state);
 }
 
 /// The reply channel of a request.
@@ -195,29 +142,34 @@ enum Reply {
 }
 
 impl Reply {
-    /// Sends the reply. Returns its label and whether the coordinator was still waiting for it.
+    /// Sends an acknowledgement, or the vote of `behavior`. Returns the name of the reply, and
+    /// whether the coordinator was still waiting for the reply.
     fn send(self, behavior: Behavior) -> (&'static str, bool) {
-        match (self, behavior) {
-            (Self::Ack(reply), _) => ("Ack", reply.send(()).is_ok()),
-            (Self::Vote(reply), Behavior::No | Behavior::NoAfterMs(_)) => {
-                ("VoteAbort", reply.send(ParticipantVote::VoteAbort).is_ok())
-            }
-            (Self::Vote(reply), Behavior::VotesTimeout) => ("Timeout", reply.send(ParticipantVote::Timeout).is_ok()),
-            (Self::Vote(reply), _) => ("VoteCommit", reply.send(ParticipantVote::VoteCommit).is_ok()),
+        let (label, vote) = match behavior {
+            Behavior::No | Behavior::NoAfterMs(_) => ("VoteAbort", ParticipantVote::VoteAbort),
+            Behavior::VotesTimeout => ("Timeout", ParticipantVote::Timeout),
+            _ => ("VoteCommit", ParticipantVote::VoteCommit),
+        };
+        match self {
+            Self::Vote(reply) => (label, reply.send(vote).is_ok()),
+            Self::Ack(reply) => ("Ack", reply.send(()).is_ok()),
         }
     }
 
-    fn send_traced(self, index: usize, behavior: Behavior) {
+    /// Sends the reply of `participant`, and draws the reply as delivered or lost.
+    fn send_traced(self, participant: usize, behavior: Behavior) {
         let (label, is_awaited) = self.send(behavior);
-        let id = trace::send(format_args!("p{index}"), COORDINATOR, label);
+
+        let message_id = trace::send(format_args!("p{participant}"), COORDINATOR, label);
         if is_awaited {
-            trace::deliver(id);
+            trace::deliver(message_id);
         } else {
-            trace::lose(id);
+            trace::lose(message_id);
         }
     }
 }
 
+/// Splits `request` into its kind, its transaction's ID and its reply channel.
 fn split(request: ParticipantRequest) -> (Message, String, Reply) {
     match request {
         ParticipantRequest::Prepare { txn, reply } => (Message::Prepare, txn, Reply::Vote(reply)),
@@ -228,45 +180,56 @@ fn split(request: ParticipantRequest) -> (Message, String, Reply) {
     }
 }
 
-/// Votes for a request or acknowledges it, and returns its kind.
+/// Answers `request` with a vote to commit or an acknowledgement, and returns the kind of request.
 pub(super) fn accept(request: ParticipantRequest) -> Message {
     let (message, _, reply) = split(request);
     reply.send(Behavior::Yes);
     message
 }
 
-/// Runs a participant. Delayed replies have their own tasks, so requests are recorded on arrival.
-async fn serve(index: usize, mut requests: mpsc::UnboundedReceiver<ParticipantRequest>, shared: Arc<Shared>) {
+/// Runs the participant with the index `participant`: records each request, and replies as the
+/// scenario says. A delayed reply has its own task, so that requests are recorded on arrival.
+pub(super) async fn serve(
+    participant: usize,
+    mut requests: mpsc::UnboundedReceiver<ParticipantRequest>,
+    shared: Arc<Shared>,
+) {
+    let name = format!("p{participant}");
+    // Dropping these channels would tell the coordinator of a failure.
     let mut unanswered = Vec::new();
+
     while let Some(request) = requests.recv().await {
         let (message, txn, reply) = split(request);
-        let behaviors = &shared.scenario.transactions[shared.index(&txn)];
-        let behavior = behaviors.get(index).copied().unwrap_or(Behavior::Yes);
-        shared.record(index, message, txn);
+        let behaviors = &shared.scenario.transactions[shared.index_of(&txn)];
+        let behavior = behaviors.get(participant).copied().unwrap_or(Behavior::Yes);
+        shared.record(participant, message, txn);
+
         match (&reply, behavior) {
-            (_, Behavior::DropsReply | Behavior::Gone) => trace::local(format_args!("p{index}"), "drops the reply"),
+            (_, Behavior::DropsReply | Behavior::Gone) => trace::local(&name, "drops the reply"),
             (_, Behavior::Silent) | (Reply::Ack(_), Behavior::YesNeverAcks) => {
-                trace::local(format_args!("p{index}"), "does not reply");
+                trace::local(&name, "does not reply");
                 unanswered.push(reply);
             }
             (Reply::Vote(_), Behavior::YesAfterMs(delay) | Behavior::NoAfterMs(delay))
             | (Reply::Ack(_), Behavior::YesAcksAfterMs(delay)) => {
                 runner::task::spawn(async move {
                     sleep(Duration::from_millis(delay)).await;
-                    reply.send_traced(index, behavior);
+                    reply.send_traced(participant, behavior);
                 });
             }
             (Reply::Vote(_), Behavior::YesOnceAllAsked) => {
-                let (shared, count) = (Arc::clone(&shared), behaviors.len());
+                let shared = Arc::clone(&shared);
+                let group_size = behaviors.len();
                 runner::task::spawn(async move {
-                    shared.wait_for(count).await;
-                    reply.send_traced(index, behavior);
+                    shared.wait_for_requests(group_size).await;
+                    reply.send_traced(participant, behavior);
                 });
             }
-            _ => reply.send_traced(index, behavior),
+            _ => reply.send_traced(participant, behavior),
         }
+
         if behavior == Behavior::YesThenGone {
-            trace::crash(format_args!("p{index}"));
+            trace::crash(name);
             return;
         }
     }

@@ -1,11 +1,13 @@
-//! Scripted sagas, and conversions of their errors, events and states.
+//! Scripted sagas, and conversions of their errors, events and states. A function `to_*` converts
+//! to the submission's type, and `from_*` to the protocol's type.
 
 use ex25::{SagaError, SagaEvent, SagaOrchestrator, SagaState};
-use ex25_protocol::{Call, Error, Event, Kind, Outcome, Plan, State, name};
+use ex25_protocol::{Call, Error, Event, EventKind, Outcome, PlannedStep, State, name};
 use runner::trace;
 use std::sync::mpsc::{Receiver, Sender, channel};
 
-/// Returns an action or compensation that reports its calls.
+/// Returns the action or compensation `call` of the step named `step`. Each time it runs, it
+/// reports `call` to `calls`, and returns the result for `outcome`.
 fn callback(
     calls: Sender<Call>,
     step: &str,
@@ -14,27 +16,39 @@ fn callback(
 ) -> impl Fn() -> Result<(), SagaError> + Send + Sync + use<> {
     // Converted here so that a missing variant fails the step rather than the callback.
     let result = outcome.result(call).map_err(to_error);
-    let step = format!("{step:?}");
+    let quoted_step = format!("{step:?}");
+
     move || {
         let _ = calls.send(call);
-        let (label, state) = match call {
-            Call::Action(_) => ("Action", "completed"),
-            Call::Compensation(_) => ("Compensation", "compensated"),
-        };
-        trace::message("saga", &step, label);
-        trace::state(&step, if result.is_ok() { state } else { "failed" });
-        trace::message(&step, "saga", format_args!("{outcome:?}"));
+        trace_call(&quoted_step, call, outcome);
         result.clone()
     }
 }
 
+/// Draws `call` in the diagram, as a message to `step` and a reply with the `outcome`.
+fn trace_call(step: &str, call: Call, outcome: Outcome) {
+    let (label, state_after_success) = match call {
+        Call::Action(_) => ("Action", "completed"),
+        Call::Compensation(_) => ("Compensation", "compensated"),
+    };
+    let state = if outcome == Outcome::Ok {
+        state_after_success
+    } else {
+        "failed"
+    };
+
+    trace::message("saga", step, label);
+    trace::state(step, state);
+    trace::message(step, "saga", format_args!("{outcome:?}"));
+}
+
 /// Adds the planned steps to a saga, and returns a receiver of their calls.
-pub(super) fn add_steps(saga: &mut SagaOrchestrator, plan: &[Plan]) -> Receiver<Call> {
+pub(super) fn add_steps(saga: &mut SagaOrchestrator, plan: &[PlannedStep]) -> Receiver<Call> {
     let (sender, calls) = channel();
-    for (index, plan) in plan.iter().enumerate() {
-        let step = name("step", plan.step);
-        let action = callback(sender.clone(), &step, Call::Action(index), plan.action);
-        let compensation = callback(sender.clone(), &step, Call::Compensation(index), plan.compensation);
+    for (index, planned) in plan.iter().enumerate() {
+        let step = name("step", planned.step);
+        let action = callback(sender.clone(), &step, Call::Action(index), planned.action);
+        let compensation = callback(sender.clone(), &step, Call::Compensation(index), planned.compensation);
         saga.add_step(&step, action, compensation);
     }
     calls
@@ -65,25 +79,25 @@ pub(super) fn from_error(error: SagaError) -> Error {
 pub(super) fn to_event(event: Event) -> SagaEvent {
     let Event { kind, saga_id, step } = event;
     match kind {
-        Kind::StepStarted => SagaEvent::StepStarted { saga_id, step },
-        Kind::StepCompleted => SagaEvent::StepCompleted { saga_id, step },
-        Kind::StepFailed => SagaEvent::StepFailed {
+        EventKind::StepStarted => SagaEvent::StepStarted { saga_id, step },
+        EventKind::StepCompleted => SagaEvent::StepCompleted { saga_id, step },
+        EventKind::StepFailed => SagaEvent::StepFailed {
             saga_id,
             step,
             error: "it failed".to_owned(),
         },
-        Kind::CompensationStarted => SagaEvent::CompensationStarted { saga_id, step },
-        Kind::CompensationCompleted => SagaEvent::CompensationCompleted { saga_id, step },
+        EventKind::CompensationStarted => SagaEvent::CompensationStarted { saga_id, step },
+        EventKind::CompensationCompleted => SagaEvent::CompensationCompleted { saga_id, step },
     }
 }
 
 pub(super) fn from_event(event: &SagaEvent) -> Event {
     let (kind, saga_id, step) = match event {
-        SagaEvent::StepStarted { saga_id, step } => (Kind::StepStarted, saga_id, step),
-        SagaEvent::StepCompleted { saga_id, step } => (Kind::StepCompleted, saga_id, step),
-        SagaEvent::StepFailed { saga_id, step, .. } => (Kind::StepFailed, saga_id, step),
-        SagaEvent::CompensationStarted { saga_id, step } => (Kind::CompensationStarted, saga_id, step),
-        SagaEvent::CompensationCompleted { saga_id, step } => (Kind::CompensationCompleted, saga_id, step),
+        SagaEvent::StepStarted { saga_id, step } => (EventKind::StepStarted, saga_id, step),
+        SagaEvent::StepCompleted { saga_id, step } => (EventKind::StepCompleted, saga_id, step),
+        SagaEvent::StepFailed { saga_id, step, .. } => (EventKind::StepFailed, saga_id, step),
+        SagaEvent::CompensationStarted { saga_id, step } => (EventKind::CompensationStarted, saga_id, step),
+        SagaEvent::CompensationCompleted { saga_id, step } => (EventKind::CompensationCompleted, saga_id, step),
     };
     Event {
         kind,

@@ -1,207 +1,213 @@
 //! The events of sagas, and the states derived from them.
 
-use ex25_protocol::{Call, Event, Kind, Outcome, Plan, Response, Script, State, Step, name, steps::*};
+use std::fmt::Debug;
+use std::ops::Range;
+
+use ex25_protocol::{
+    CONFUSABLE, Event, FIRST_ORDINARY, Id, LEADING_ZERO, LONG, OTHER_LONG, Outcome, PADDED, PREFIXED, Response,
+    SUFFIXED, Script, Step, UNNAMED, UPPER_CASE, WITHOUT_NUMBER, name, steps::*,
+};
 use judge::{BURST, Case, PropertyRunner, Verdict, Violation};
 
 use crate::judge::check_steps;
-use crate::judge::sagas::{expected_calls, plan, plans, plans_with_repeated_names};
+use crate::judge::event_model::{expected_events, expected_state};
+use crate::judge::saga_plans::{Plan, all_plans, failing_after, plans_with_repeated_names, succeeding};
 
 /// The ID of a saga from `SagaOrchestrator::new`.
 const SAGA: &str = "saga";
 
 /// R15: `execute` records the events of each action and compensation in order, under the saga's ID.
 pub fn saga_records_its_events_in_order(property: &mut PropertyRunner<Script>) -> Verdict {
-    let unnamed = [plans(true), plans_with_repeated_names()]
-        .concat()
-        .into_iter()
-        .map(|plan| saga_events(None, plan));
-    let named = (0..15).map(|id| saga_events(Some(name(SAGA, id)), short_plan()));
-    check(property, unnamed.chain(named))
+    let mut steps = Vec::new();
+    for plan in [all_plans(), plans_with_repeated_names()].concat() {
+        steps.push(saga_events(None, plan));
+    }
+    for id in 0..FIRST_ORDINARY {
+        steps.push(saga_events(Some(name(SAGA, id)), plan_with_every_event()));
+    }
+    check_steps(property, steps, matches_model)
 }
 
 /// R16: `rebuild_state` returns the state that follows from the events appended so far.
 pub fn rebuild_state_replays_any_event_prefix(property: &mut PropertyRunner<Script>) -> Verdict {
-    check(property, histories().map(|events| rebuild(SAGA.to_owned(), events)))
+    let steps = histories().into_iter().map(|events| rebuild(SAGA.to_owned(), events));
+    check_steps(property, steps, matches_model)
 }
 
 /// R16: the events of other sagas do not affect `rebuild_state`, even with the same step names.
 pub fn rebuild_state_ignores_other_sagas(property: &mut PropertyRunner<Script>) -> Verdict {
-    check(
-        property,
-        interleavings().into_iter().map(|(id, events)| rebuild(id, events)),
-    )
+    check_steps(property, among_other_sagas(rebuild), matches_model)
 }
 
 /// R16: `SagaState::apply` updates the state for its own saga's events and ignores the others.
 pub fn apply_updates_the_state_for_its_own_saga(property: &mut PropertyRunner<Script>) -> Verdict {
-    let own = prefixes(&short_plan())
-        .into_iter()
-        .map(|events| (SAGA.to_owned(), events));
-    check(
-        property,
-        own.chain(interleavings()).map(|(id, events)| fold(id, events)),
-    )
+    let mut steps = Vec::new();
+    for events in prefixes(&expected_events(SAGA, &plan_with_every_event())) {
+        steps.push(fold(SAGA.to_owned(), events));
+    }
+    steps.extend(among_other_sagas(fold));
+    check_steps(property, steps, matches_model)
 }
 
 /// R15, R16: a store keeps every event in order, and the state of an executed saga can be rebuilt
 /// from its store.
 pub fn the_store_keeps_every_event(property: &mut PropertyRunner<Script>) -> Verdict {
-    let stored = interleavings()
-        .into_iter()
-        .rev()
-        .take(2)
-        .rev()
-        .map(|(_, events)| store(events));
-    let executed = [plan(&[], Outcome::Ok, 1), short_plan()].map(saga_state);
-    let first = expected_events(SAGA, &short_plan()).remove(0);
-    let burst = (0..BURST).map(|id| Event {
-        saga_id: name(SAGA, id),
-        ..first.clone()
-    });
-    check(property, executed.into_iter().chain(stored))
-        .and_then(|| property.burst(&[store(burst.collect())], matches_model))
+    let steps = [
+        saga_state(succeeding(2)),
+        saga_state(plan_with_every_event()),
+        store(alternating_events(OTHER_LONG, LONG)),
+        store(events_around_many_sagas()),
+    ];
+    let full_store_drops_events = [store(first_events_of(0..BURST))];
+
+    let verdict = check_steps(property, steps, matches_model);
+    verdict.and_then(|| property.burst(&full_store_drops_events, matches_model))
 }
 
-/// Returns a saga that produces every kind of event.
-fn short_plan() -> Vec<Plan> {
-    plan(&[Outcome::Ok, Outcome::StepFailed], Outcome::StepFailed, 0)
+/// Returns a short plan that produces every kind of event.
+fn plan_with_every_event() -> Plan {
+    failing_after(&[Outcome::Ok, Outcome::StepFailed])
 }
 
-fn prefixes(plan: &[Plan]) -> Vec<Vec<Event>> {
-    let events = expected_events(SAGA, plan);
+/// Returns the events of [`plan_with_every_event`] for the saga with the number `saga`.
+fn events_of(saga: Id) -> Vec<Event> {
+    expected_events(&name(SAGA, saga), &plan_with_every_event())
+}
+
+/// Returns the first event of each of the `sagas`.
+fn first_events_of(sagas: Range<Id>) -> Vec<Event> {
+    let first_event = events_of(0).remove(0);
+    let for_saga = |saga| Event {
+        saga_id: name(SAGA, saga),
+        ..first_event.clone()
+    };
+    sagas.map(for_saga).collect()
+}
+
+/// Returns every prefix of `events`, from the empty prefix to the whole list.
+fn prefixes(events: &[Event]) -> Vec<Vec<Event>> {
     (0..=events.len()).map(|length| events[..length].to_vec()).collect()
 }
 
-/// Returns the prefixes of short sagas, then whole long ones.
-fn histories() -> impl Iterator<Item = Vec<Event>> {
-    let (short, long): (Vec<_>, _) = [plans(true), plans_with_repeated_names()]
-        .concat()
-        .into_iter()
-        .partition(|plan| plan.len() < 5);
-    let mut distinct = Vec::new();
-    for events in short.iter().flat_map(|plan| prefixes(plan)) {
-        if !distinct.contains(&events) {
-            distinct.push(events);
+/// Returns each distinct prefix of the events of short sagas, and then all events of long sagas.
+fn histories() -> Vec<Vec<Event>> {
+    const MAX_SHORT_PLAN: usize = 4;
+
+    // Only one step is undone, among steps with similar names.
+    let mut compensations = [Outcome::StepFailed; FIRST_ORDINARY as usize];
+    compensations[usize::from(CONFUSABLE)] = Outcome::Ok;
+    let confuses_similar_steps = expected_events(SAGA, &failing_after(&compensations));
+
+    let mut short_histories = Vec::new();
+    let mut long_histories = vec![confuses_similar_steps];
+    for plan in [all_plans(), plans_with_repeated_names()].concat() {
+        let events = expected_events(SAGA, &plan);
+        if plan.len() > MAX_SHORT_PLAN {
+            long_histories.push(events);
+            continue;
+        }
+
+        for prefix in prefixes(&events) {
+            if !short_histories.contains(&prefix) {
+                short_histories.push(prefix);
+            }
         }
     }
-    // Only `step-1` is undone, among steps with similar names.
-    let mut compensations = [Outcome::StepFailed; 15];
-    compensations[1] = Outcome::Ok;
-    let long = [plan(&compensations, Outcome::StepFailed, 0)].into_iter().chain(long);
-    distinct
-        .into_iter()
-        .chain(long.map(|plan| expected_events(SAGA, &plan)))
+    [short_histories, long_histories].concat()
 }
 
-/// Returns saga IDs, each with events that also belong to other sagas.
-fn interleavings() -> Vec<(String, Vec<Event>)> {
-    let events = |id| expected_events(&name(SAGA, id), &short_plan());
-    let ours = events(1);
-    let mut all = Vec::new();
-    for length in 0..=ours.len() {
-        all.push((1, [&ours[..length], &events(2)].concat()));
-        all.push((1, [&events(2), &ours[..length]].concat()));
+/// Returns steps that derive the state of one saga from events that also belong to other sagas.
+/// `derive` builds such a step from the saga's ID and the events.
+fn among_other_sagas(derive: fn(String, Vec<Event>) -> Step) -> Vec<Step> {
+    const UNRELATED: Id = 2;
+
+    let state_of = |saga, events| derive(name(SAGA, saga), events);
+    let mut steps = Vec::new();
+
+    for own_events in prefixes(&events_of(CONFUSABLE)) {
+        steps.push(state_of(
+            CONFUSABLE,
+            [own_events.clone(), events_of(UNRELATED)].concat(),
+        ));
+        steps.push(state_of(CONFUSABLE, [events_of(UNRELATED), own_events].concat()));
     }
-    for (one, other) in [(1, 6), (1, 7), (1, 8), (1, 9), (1, 10), (1, 11), (1, 14), (12, 13)] {
-        let alternating: Vec<_> = events(other)
-            .into_iter()
-            .zip(events(one))
-            .flat_map(<[Event; 2]>::from)
-            .collect();
-        all.extend([
-            (one, events(other)),
-            (other, events(one)),
-            (one, alternating.clone()),
-            (other, alternating),
+
+    for (saga, similar) in sagas_with_similar_ids() {
+        steps.extend([
+            state_of(saga, events_of(similar)),
+            state_of(similar, events_of(saga)),
+            state_of(saga, alternating_events(similar, saga)),
+            state_of(similar, alternating_events(similar, saga)),
         ]);
     }
-    let crowd = (20..1050).map(|id| Event {
-        saga_id: name(SAGA, id),
-        ..ours[0].clone()
-    });
-    all.push((1, [&ours[..4], &crowd.collect::<Vec<_>>(), &ours[4..]].concat()));
-    all.into_iter().map(|(id, events)| (name(SAGA, id), events)).collect()
+
+    steps.push(state_of(CONFUSABLE, events_around_many_sagas()));
+    steps
 }
 
-fn expected_events(saga_id: &str, plan: &[Plan]) -> Vec<Event> {
-    let events = |call| {
-        let (index, kinds): (usize, &[Kind]) = match call {
-            Call::Action(index) if plan[index].action == Outcome::Ok => {
-                (index, &[Kind::StepStarted, Kind::StepCompleted])
-            }
-            Call::Action(index) => (index, &[Kind::StepStarted, Kind::StepFailed]),
-            Call::Compensation(index) if plan[index].compensation == Outcome::Ok => {
-                (index, &[Kind::CompensationStarted, Kind::CompensationCompleted])
-            }
-            Call::Compensation(index) => (index, &[Kind::CompensationStarted]),
-        };
-        kinds.iter().map(move |kind| Event {
-            kind: *kind,
-            saga_id: saga_id.to_owned(),
-            step: name("step", plan[index].step),
-        })
-    };
-    expected_calls(plan).into_iter().flat_map(events).collect()
+/// Returns pairs of sagas whose IDs an inexact comparison confuses.
+fn sagas_with_similar_ids() -> Vec<(Id, Id)> {
+    let mut pairs = Vec::new();
+    for similar in [
+        WITHOUT_NUMBER,
+        UPPER_CASE,
+        PADDED,
+        PREFIXED,
+        SUFFIXED,
+        UNNAMED,
+        LEADING_ZERO,
+    ] {
+        pairs.push((CONFUSABLE, similar));
+    }
+    pairs.push((LONG, OTHER_LONG));
+    pairs
 }
 
-/// Returns the state after `events`, or `None` if no saga produces them or the state is ambiguous.
-fn expected_state(saga_id: &str, events: &[Event]) -> Option<State> {
-    let mut state = State {
-        saga_id: saga_id.to_owned(),
-        ..State::default()
-    };
-    // The completed steps whose compensation has not started.
-    let mut pending = Vec::new();
-    for Event { kind, step, .. } in events.iter().filter(|event| event.saga_id == saga_id) {
-        match kind {
-            Kind::StepStarted if state.running.is_none() && state.failed.is_none() => {
-                state.running = Some(step.clone())
+/// Returns the events of the sagas `first` and `second`, one of each in turn.
+fn alternating_events(first: Id, second: Id) -> Vec<Event> {
+    let mut events = Vec::new();
+    for (of_first, of_second) in events_of(first).into_iter().zip(events_of(second)) {
+        events.extend([of_first, of_second]);
+    }
+    events
+}
+
+/// Returns the events of the saga [`CONFUSABLE`], interrupted by the start of over 1,024 other
+/// sagas.
+fn events_around_many_sagas() -> Vec<Event> {
+    const EVENTS_BEFORE: usize = 4;
+    const OTHER_SAGAS: Range<Id> = 20..1050;
+
+    let own_events = events_of(CONFUSABLE);
+    let (before, after) = own_events.split_at(EVENTS_BEFORE);
+    [before, &first_events_of(OTHER_SAGAS), after].concat()
+}
+
+/// Checks the events or the state that each step returns against the model.
+fn matches_model(case: &Case<'_, Script>) -> Result<(), Violation> {
+    for (at, step, response) in case.steps() {
+        match (step, response) {
+            (Step::saga_events { id, plan }, Response::saga_events(actual)) => {
+                let saga_id = id.as_deref().unwrap_or(SAGA);
+                compare(at, Some(expected_events(saga_id, plan)), actual)?;
             }
-            Kind::StepCompleted if state.running.take()? == *step => {
-                state.completed.push(step.clone());
-                pending.push(step);
+            (Step::store { events }, Response::store(actual)) => compare(at, Some(events.clone()), actual)?,
+            (Step::saga_state { plan }, Response::saga_state(actual)) => {
+                let events = expected_events(SAGA, plan);
+                compare(at, expected_state(SAGA, &events), actual)?;
             }
-            Kind::StepFailed if state.running.take()? == *step => state.failed = Some(step.clone()),
-            Kind::CompensationStarted if state.failed.is_some() && pending.pop()? == step => {
-                state.compensating = Some(step.clone())
-            }
-            Kind::CompensationCompleted
-                if state.compensating.take()? == *step && !state.completed[pending.len() + 1..].contains(step) =>
-            {
-                state.compensated.push(state.completed.remove(pending.len()));
-            }
-            _ => return None,
+            (Step::rebuild { id, events }, Response::rebuild(actual))
+            | (Step::fold { id, events }, Response::fold(actual)) => compare(at, expected_state(id, events), actual)?,
+            _ => {}
         }
     }
-    Some(state)
+    Ok(())
 }
 
-/// Compares the result of each step with the model's.
-fn check(property: &mut PropertyRunner<Script>, steps: impl Iterator<Item = Step>) -> Verdict {
-    check_steps(property, steps, matches_model)
-}
-
-fn compare<T: PartialEq + std::fmt::Debug>(at: usize, expected: Option<T>, actual: &T) -> Result<(), Violation> {
+/// Checks that the step `at` has returned `expected`. `None` stands for a result that is left open.
+fn compare<T: PartialEq + Debug>(at: usize, expected: Option<T>, actual: &T) -> Result<(), Violation> {
     match expected {
         Some(expected) if expected != *actual => Err(Violation::wrong_value(at, expected, actual)),
         _ => Ok(()),
     }
-}
-
-fn matches_model(case: &Case<'_, Script>) -> Result<(), Violation> {
-    case.steps()
-        .try_for_each(|(at, step, response)| match (step, response) {
-            (Step::saga_events { id, plan }, Response::saga_events(actual)) => {
-                compare(at, Some(expected_events(id.as_deref().unwrap_or(SAGA), plan)), actual)
-            }
-            (Step::store { events }, Response::store(actual)) => compare(at, Some(events.clone()), actual),
-            (Step::saga_state { plan }, Response::saga_state(actual)) => {
-                compare(at, expected_state(SAGA, &expected_events(SAGA, plan)), actual)
-            }
-            (
-                Step::rebuild { id, events } | Step::fold { id, events },
-                Response::rebuild(actual) | Response::fold(actual),
-            ) => compare(at, expected_state(id, events), actual),
-            _ => Ok(()),
-        })
 }

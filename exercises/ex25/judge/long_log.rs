@@ -4,12 +4,15 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use ex25_protocol::Behavior::Yes;
-use ex25_protocol::{FIRST_ORDINARY, Id, Message, Phase, Response, Script, name, steps::*};
+use ex25_protocol::{FIRST_ORDINARY, Id, Message, Phase, Response, Script, name};
 use judge::{BURST, Case, PropertyRunner, Verdict, Violation};
 
+use crate::judge::logs::recover_once;
+
+/// The numbers of the transactions in the log, all of which have ordinary IDs.
 const TRANSACTIONS: Range<Id> = FIRST_ORDINARY..FIRST_ORDINARY + BURST;
 
-/// Returns whether a transaction has a logged commit. The others are undecided.
+/// Returns whether a transaction has a logged commit. Every hundredth transaction is undecided.
 fn is_committed(txn: Id) -> bool {
     !txn.is_multiple_of(100)
 }
@@ -23,9 +26,11 @@ pub fn check_long_log(property: &mut PropertyRunner<Script>) -> Verdict {
             records.push((txn, Phase::Commit));
         }
     }
-    property.burst(&[recover_all(records, vec![Yes], false)], announces_every_decision)
+    property.burst(&[recover_once(records, vec![Yes])], announces_every_decision)
 }
 
+/// Checks that the only participant receives the right decision for each of the [`TRANSACTIONS`],
+/// and never the opposite.
 fn announces_every_decision(case: &Case<'_, Script>) -> Result<(), Violation> {
     let Some((at, _, Response::recover_all(recoveries))) = case.steps().next() else {
         return Ok(());
