@@ -1,15 +1,25 @@
 //! The hidden checks of EX08, with real servers and clients on the loopback interface.
 //!
 //! Results that the statement determines are compared with the reference. Load balancing, backoff
-//! and health watches allow several results and are checked by properties.
+//! and health watches allow several results and are checked by properties. The critical checks of
+//! the task service follow the server's own answers: see `model` and `watches`.
 
-mod clients;
+mod attempts;
+mod auth;
+mod backoff;
+mod balancing;
+mod generators;
+mod health;
 mod integrity;
 mod interceptors;
+mod model;
+mod retries;
 mod servers;
 mod tasks;
+mod watches;
 
-use ex08_protocol::{Script, Slot};
+use ex08_protocol::{Script, Slot, Step};
+use judge::{Listed, shrink};
 
 judge::main!(crate::driver::Driver);
 
@@ -21,3 +31,11 @@ const T3: Slot = 3;
 const UNKNOWN_TASK: Slot = 9;
 const W0: u8 = 0;
 const W1: u8 = 1;
+
+/// A number of tasks or changes that one byte cannot count.
+const PAST_U8: u16 = 260;
+
+/// Makes each of the `steps` a script of its own.
+fn each_alone(steps: impl IntoIterator<Item = Step>) -> Listed<Step> {
+    shrink::if_short(steps.into_iter().map(|step| vec![step]))
+}

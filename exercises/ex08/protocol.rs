@@ -75,6 +75,13 @@ pub const CODES: [Code; 17] = [
     Code::Unauthenticated,
 ];
 
+impl Code {
+    /// Returns whether the server ended the call with an error status.
+    pub fn is_error(self) -> bool {
+        (Self::Cancelled..=Self::Unauthenticated).contains(&self)
+    }
+}
+
 /// The status of a task.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum State {
@@ -86,6 +93,18 @@ pub enum State {
     Completed,
     /// `FAILED`.
     Failed,
+}
+
+impl State {
+    /// Returns the name of this status in the `.proto` file.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Pending => "PENDING",
+            Self::InProgress => "IN_PROGRESS",
+            Self::Completed => "COMPLETED",
+            Self::Failed => "FAILED",
+        }
+    }
 }
 
 /// A returned task.
@@ -103,6 +122,24 @@ pub struct TaskView {
     pub metadata: Vec<(String, String)>,
     /// Whether `created_at` is recent, unchanged since creation, and not after `updated_at`.
     pub valid_times: bool,
+}
+
+/// The events that were read from a stream.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Events {
+    /// The task of each event.
+    pub tasks: Vec<TaskView>,
+    /// The code that ended the stream, or the reason why the reading stopped.
+    pub end: Code,
+}
+
+/// The summary of an import.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Imported {
+    /// The field `created`.
+    pub created: u32,
+    /// The number of returned IDs.
+    pub id_count: usize,
 }
 
 /// The result that the test validator returns.
@@ -149,7 +186,7 @@ pub enum Outcome {
 /// The result and timing of `call_with_retry`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RetriedCall {
-    /// How it ended.
+    /// The result of the call.
     pub outcome: Outcome,
     /// For each attempt, the milliseconds from its start to the next attempt or the return.
     pub intervals_ms: Vec<u64>,
@@ -257,6 +294,7 @@ pub struct HealthAfterRace {
     pub last_received: Option<Health>,
 }
 
+/// Prints one call of a race: `set_status`, or `watch` if there is no `status`.
 fn health_call(status: Option<Health>) -> String {
     match status {
         Some(status) => format!("health.set_status(\"a\", {status:?})"),
@@ -282,8 +320,19 @@ pub struct ChainCall {
 pub struct Auth {
     /// The returned code.
     pub code: Code,
-    /// The subject, roles and expiry in the request's extensions.
-    pub claims: Option<(String, Vec<String>, i64)>,
+    /// The claims in the request's extensions.
+    pub claims: Option<ClaimsView>,
+}
+
+/// The fields of `Claims`.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ClaimsView {
+    /// `subject`, into which the test validator copies the token.
+    pub subject: String,
+    /// `roles`.
+    pub roles: Vec<String>,
+    /// `expires_at`.
+    pub expires_at: i64,
 }
 
 /// The hooks called by a server with metrics.
@@ -328,6 +377,9 @@ pub struct Admitted {
     pub beyond_limit: bool,
 }
 
+/// The number of items that the call of a `shutdown` step sends, the last one after the shutdown.
+pub const SHUTDOWN_ITEMS: u32 = 4;
+
 runner::protocol! {
     /// Calls of one task server, and scenarios that each start their own server or client.
     pub trait Services {
@@ -335,34 +387,40 @@ runner::protocol! {
         fn create(title: String, description: String, metadata: Vec<(String, String)>) -> Result<TaskView, Code>
             => "client.create_task({title:?}, {description:?}, {metadata:?})";
         /// Reads a task.
-        fn get(k: Slot) -> Result<TaskView, Code> => "client.get_task(t{k}.id)";
-        /// Reads an ID derived from that of task 0.
+        fn get(slot: Slot) -> Result<TaskView, Code> => "client.get_task(t{slot}.id)";
+        /// Reads an ID derived from the ID of task 0.
         fn get_altered(cut: u8, suffix: String) -> Result<TaskView, Code>
             => "client.get_task(/* t0.id without its last {cut} characters, plus {suffix:?} */)";
         /// Lists tasks.
         fn list(state: Option<State>) -> Result<Vec<TaskView>, Code> => "client.list_tasks({state:?}) // read to the end";
-        /// Imports tasks. Returns `created` and the number of IDs.
-        fn import(titles: Vec<String>) -> Result<(u32, usize), Code> => "client.import_tasks({titles:?}) // (created, ids.len())";
-        /// Imports tasks, the last of which exceeds the default message size.
-        fn import_oversized(titles: Vec<String>) -> Result<(u32, usize), Code>
-            => "client.import_tasks(/* {titles:?}, then a message of more than 4 MiB */) // (created, ids.len())";
+        /// Imports tasks.
+        fn import(titles: Vec<String>) -> Result<Imported, Code> => "client.import_tasks({titles:?})";
+        /// Imports tasks, and then one more that exceeds the default message size.
+        fn import_oversized(titles: Vec<String>) -> Result<Imported, Code>
+            => "client.import_tasks(/* {titles:?}, then a message of more than 4 MiB */)";
         /// Sends updates, each after the response to the previous one.
-        fn update(changes: Vec<(Slot, State)>) -> (Vec<TaskView>, Code) => "client.stream_updates({changes:?}) // one by one";
+        fn update(changes: Vec<(Slot, State)>) -> Events => "client.stream_updates({changes:?}) // one by one";
         /// Sends updates without waiting. Returns the number of events.
         fn update_at_once(changes: Vec<(Slot, State)>) -> Result<usize, Code>
             => "client.stream_updates({changes:?}) // all at once; number of events";
         /// Watches a task and returns the first event.
-        fn watch(w: u8, k: Slot) -> Result<TaskView, Code> => "let w{w} = client.watch_task(t{k}.id); w{w}.message()";
+        fn watch(watcher: u8, slot: Slot) -> Result<TaskView, Code>
+            => "let w{watcher} = client.watch_task(t{slot}.id); w{watcher}.message()";
         /// Reads up to `count` events, and the end of the stream after a final status.
-        fn events(w: u8, count: u16) -> (Vec<TaskView>, Code) => "w{w}.message() // up to {count} times";
+        fn events(watcher: u8, count: u16) -> Events => "w{watcher}.message() // up to {count} times";
+        /// Reads events up to the first with a final status, or to the end of the stream.
+        fn events_until_final(watcher: u8) -> Events => "w{watcher}.message() // until COMPLETED or FAILED";
         /// Drops a watch.
-        fn unwatch(w: u8) => "drop(w{w});";
+        fn unwatch(watcher: u8) => "drop(w{watcher});";
         /// Watches a task, changes it, and reads the statuses of the events.
-        fn follow(k: Slot, changes: Vec<State>) -> (Vec<String>, Code) => "client.watch_task(t{k}.id) // while it becomes {changes:?}";
-        /// Watches a new task, changes it `count` times, the last time to `Completed`, and only then
-        /// reads the watch to its end. Returns the changes read, or `None` if a call fails.
+        fn follow(slot: Slot, changes: Vec<State>) -> (Vec<String>, Code)
+            => "client.watch_task(t{slot}.id) // while it becomes {changes:?}";
+        /// Watches a new task, changes it `count` times, the last time to `Completed`, and only
+        /// then reads the watch to its end. Returns the changes read, or `None` if a call fails.
         fn lag(count: u16) -> Option<(u16, Code)>
             => "let w = client.watch_task(/* a new task */); /* change its status {count} times, then read w: (changes, end) */";
+        /// Lets ten minutes pass on tokio's clock. Later calls use a new connection.
+        fn idle() => "// ten minutes pass on tokio's clock";
         /// Waits until the system clock shows another second.
         fn next_second() => "// the next second begins";
 
@@ -374,13 +432,14 @@ runner::protocol! {
         /// Returns the header that three interceptors extend, from the request and the response.
         fn metadata(method: Method) -> (String, Result<String, Code>)
             => "{method:?} through interceptors 0..3, which each add their number to x-path // (request, response)";
-        /// Passes requests to one `AuthInterceptor`.
-        fn auth(requests: Vec<(Option<String>, Validity)>) -> Vec<Auth>
-            => "auth.intercept_request(..) // (authorization, result of validate): {requests:?}";
-        /// Returns which calls a server with authentication serves.
-        fn authenticated_calls(requests: Vec<(Option<String>, Validity)>) -> Vec<bool>
-            => "client.create_task(..).is_ok() // (authorization, result of validate): {requests:?}";
-        /// Returns whether a server with authentication and these services serves a call without a token.
+        /// Passes a request with this `authorization` header to the script's `AuthInterceptor`.
+        fn auth(header: Option<String>, validity: Validity) -> Auth
+            => "auth.intercept_request(/* authorization: {header:?} */) // validate gives {validity:?}";
+        /// Returns whether the script's server with authentication serves a call with this header.
+        fn authenticated_call(header: Option<String>, validity: Validity) -> bool
+            => "client.create_task(/* authorization: {header:?} */).is_ok() // validate gives {validity:?}";
+        /// Returns whether a server with authentication and these services serves a call without a
+        /// token.
         fn call_without_token(health: bool, reflection: bool) -> bool
             => "client.create_task(..).is_ok() // no token; AuthInterceptor, enable_health_check: {health}, enable_reflection: {reflection}";
         /// Calls a server with metrics.
@@ -389,11 +448,12 @@ runner::protocol! {
         fn abandon_watch() -> (i64, Metrics) => "let w = client.watch_task(..); drop(w); // active requests before the drop, metrics after it";
 
         /// Calls one client twice. Attempts take `attempt_ms` and fail with `codes`, then succeed.
+        /// The code `NoResponse` stands for an attempt that would succeed long after its timeout.
         fn retry(policy: Policy, attempt_ms: u64, codes: Vec<Code>) -> Vec<RetriedCall>
             => "client.call_with_retry(..) // twice; {policy:?}; attempts take {attempt_ms} ms and give {codes:?}, then Ok";
         /// Returns the chosen servers. Connection i is held for `held[i % held.len()]` choices.
-        fn balance(strategy: Balance, n: u8, count: u16, held: Vec<u8>) -> Option<Vec<u8>>
-            => "client.acquire() // {count} times; {strategy:?}, {n} servers, pool size 2; held in turn for {held:?} more choices";
+        fn balance(strategy: Balance, servers: u8, count: u16, held: Vec<u8>) -> Option<Vec<u8>>
+            => "client.acquire() // {count} times; {strategy:?}, {servers} servers, pool size 2; held in turn for {held:?} more choices";
         /// Returns how many calls each of two servers received through connections that name it.
         fn spread(calls: u8) -> Vec<u32> => "client.acquire().channel() // {calls} calls, RoundRobin; calls received by each of 2 servers";
         /// Acquires two connections at once from a new client. Returns their servers.
@@ -402,9 +462,9 @@ runner::protocol! {
 
         /// Runs two calls at once: `set_status`, or `watch` for `None`. Two `set_status` have
         /// earlier watchers; a `watch` is followed by a change to `NotServing`.
-        fn race_health(a: Option<Health>, b: Option<Health>, schedule: Schedule) -> Raced<HealthAfterRace> => {
-            let then = if a.and(*b).is_some() { "with earlier watchers" } else { "then get_status, and set_status to NotServing" };
-            format!("race(|| {}, || {}) // {then}", health_call(*a), health_call(*b))
+        fn race_health(first: Option<Health>, second: Option<Health>, schedule: Schedule) -> Raced<HealthAfterRace> => {
+            let then = if first.is_some() && second.is_some() { "with earlier watchers" } else { "then get_status, and set_status to NotServing" };
+            format!("race(|| {}, || {}) // {then}", health_call(*first), health_call(*second))
         };
         /// Returns the statuses that each call produced.
         fn health(calls: Vec<HealthCall>) -> Vec<Vec<Health>> => "HealthCheckService::new() // then {calls:?}";
@@ -422,6 +482,6 @@ runner::protocol! {
         /// Exceeds the connection limit, closes a connection, and exceeds it again.
         fn limit_connections(limit: u8) -> Vec<Admitted> => "connect until refused, close one connection, repeat // max_concurrent_connections: {limit}";
         /// Returns the kind of error for an address in use, if a free address can be bound.
-        fn taken() -> String => "GrpcServerBuilder::new(/* an address in use */).build()";
+        fn bind_used_address() -> String => "GrpcServerBuilder::new(/* an address in use */).build()";
     }
 }

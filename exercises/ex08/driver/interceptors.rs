@@ -1,17 +1,13 @@
-//! Chains of interceptors, and authentication.
+//! Calls through a chain of interceptors that record what they see.
 
-use super::tasks::{call, first_task, list, named};
-use super::{client, code, config, from_tonic, soon, started};
-use ex08::{AuthError, AuthInterceptor, Claims, GrpcServerBuilder, Interceptor, TokenValidator};
-use ex08_protocol::{Auth, ChainCall, Code, Method, Rejection, Validity};
+use super::tasks::{call, create_any, list, status_number};
+use super::{client, code, config, lock, start};
+use ex08::{GrpcServerBuilder, Interceptor};
+use ex08_protocol::{ChainCall, Code, Method, Rejection, State};
 use runner::trace;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex};
 use tonic::metadata::MetadataMap;
 use tonic::{Request, Response, Status};
-
-pub(super) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
-}
 
 /// The state shared by the interceptors of a chain.
 #[derive(Default)]
@@ -29,19 +25,21 @@ struct Recorder {
     log: Arc<Mutex<Log>>,
 }
 
+/// Returns the header `x-path`, which is empty if it is missing.
 fn path(metadata: &MetadataMap) -> String {
-    metadata
-        .get("x-path")
-        .and_then(|value| value.to_str().ok())
-        .unwrap_or_default()
-        .to_owned()
+    let text = metadata.get("x-path").and_then(|value| value.to_str().ok());
+    text.unwrap_or_default().to_owned()
 }
 
 impl Recorder {
+    /// Appends this interceptor's position to `x-path`. Fails if the script wants a rejection at
+    /// `place`, which is the hook that is running.
     fn visit(&self, metadata: &mut MetadataMap, place: Rejection) -> Result<(), Status> {
-        if let Ok(value) = format!("{}/{}", path(metadata), self.position).parse() {
+        let longer_path = format!("{}/{}", path(metadata), self.position);
+        if let Ok(value) = longer_path.parse() {
             metadata.insert("x-path", value);
         }
+
         if lock(&self.log).rejection == Some(place) {
             return Err(Status::resource_exhausted("rejected"));
         }
@@ -62,8 +60,9 @@ impl Interceptor for Recorder {
         Ok(())
     }
 
+    /// Names repeat and are not sorted, which exposes a chain that is stored by name.
     fn name(&self) -> &str {
-        ["b", "a"][usize::from(self.position % 2)]
+        if self.position.is_multiple_of(2) { "b" } else { "a" }
     }
 
     fn intercept_metadata(&self, metadata: &mut MetadataMap) -> Result<(), Status> {
@@ -72,33 +71,55 @@ impl Interceptor for Recorder {
     }
 }
 
-/// Makes one logged call. Returns the log, the result and whether a task changed.
-async fn logged_call(method: Method, count: u8, rejection: Rejection) -> (Log, Result<MetadataMap, Code>, bool) {
-    let log = Arc::<Mutex<Log>>::default();
+/// The effects of one call through a chain.
+struct LoggedCall {
+    log: Log,
+    /// The metadata of the response, or the code of the error.
+    result: Result<MetadataMap, Code>,
+    /// Whether the call created or changed a task.
+    tasks_changed: bool,
+}
+
+/// Starts a server with `count` recorders and one task, and then calls `method` once.
+async fn logged_call(method: Method, count: u8, rejection: Rejection) -> LoggedCall {
+    let shared_log = Arc::<Mutex<Log>>::default();
     let mut builder = GrpcServerBuilder::new(config());
     for position in 0..count {
-        builder = builder.with_interceptor(Recorder {
-            position,
-            log: Arc::clone(&log),
-        });
+        let log = Arc::clone(&shared_log);
+        builder = builder.with_interceptor(Recorder { position, log });
     }
-    let mut client = client(started(builder).await);
-    let id = first_task(&client).await;
-    *lock(&log) = Log {
+    let mut client = client(start(builder).await);
+    let id = create_any(&client).await;
+
+    // Only this call is logged, and only this call can be rejected.
+    *lock(&shared_log) = Log {
         rejection: Some(rejection),
         ..Log::default()
     };
     let result = call(&mut client, method, &id, true).await;
-    let log = std::mem::take(&mut *lock(&log));
+    let log = std::mem::take(&mut *lock(&shared_log));
+
     let tasks = list(client, None).await.unwrap_or_default();
-    (log, result, tasks.iter().any(|task| task.id != id || task.status != 0))
+    let pending = status_number(State::Pending);
+    let tasks_changed = tasks.iter().any(|task| task.id != id || task.status != pending);
+    LoggedCall {
+        log,
+        result,
+        tasks_changed,
+    }
 }
 
+/// Calls `method` through `count` interceptors, and reports which of them saw the call.
 pub(super) async fn chain(method: Method, count: u8, rejection: Rejection) -> ChainCall {
-    let (log, result, tasks_changed) = logged_call(method, count, rejection).await;
+    let LoggedCall {
+        log,
+        result,
+        tasks_changed,
+    } = logged_call(method, count, rejection).await;
     let code = code(&result);
     // Interceptors may or may not see an error response.
     let saw_response = if result.is_ok() { log.responses } else { Vec::new() };
+
     trace::message("client", "server", format_args!("{method:?}"));
     for position in &log.requests {
         trace::local("server", format_args!("request at interceptor {position}"));
@@ -107,6 +128,7 @@ pub(super) async fn chain(method: Method, count: u8, rejection: Rejection) -> Ch
         trace::local("server", format_args!("reply at interceptor {position}"));
     }
     trace::message("server", "client", format_args!("{code:?}"));
+
     ChainCall {
         saw_request: log.requests,
         saw_response,
@@ -115,85 +137,10 @@ pub(super) async fn chain(method: Method, count: u8, rejection: Rejection) -> Ch
     }
 }
 
+/// Calls `method` through three interceptors. Returns the `x-path` of the request and of the
+/// response.
 pub(super) async fn metadata(method: Method) -> (String, Result<String, Code>) {
-    let (log, result, _) = logged_call(method, 3, Rejection::None).await;
-    (log.path, result.map(|metadata| path(&metadata)))
-}
-
-/// Returns a preset result for any token.
-pub(super) struct Validator(Mutex<Validity>);
-
-impl Validator {
-    pub(super) fn new() -> Arc<Self> {
-        Arc::new(Self(Mutex::new(Validity::Valid)))
-    }
-}
-
-impl TokenValidator for Validator {
-    fn validate(&self, token: &str) -> Result<Claims, AuthError> {
-        match *lock(&self.0) {
-            Validity::Valid => Ok(Claims {
-                subject: token.to_owned(),
-                roles: vec!["writer".into(), "reader".into()],
-                expires_at: 32_503_680_000,
-            }),
-            Validity::Invalid => Err(AuthError::InvalidToken("unknown token".into())),
-            Validity::Expired => Err(AuthError::TokenExpired),
-            Validity::Insufficient => Err(AuthError::InsufficientPermissions),
-        }
-    }
-}
-
-fn with_header<T>(message: T, header: Option<String>) -> Request<T> {
-    let mut request = Request::new(message);
-    if let Some(value) = header.and_then(|header| header.parse().ok()) {
-        request.metadata_mut().insert("authorization", value);
-    }
-    request
-}
-
-pub(super) fn auth(requests: Vec<(Option<String>, Validity)>) -> Vec<Auth> {
-    let validator = Validator::new();
-    let interceptor = AuthInterceptor::new(Arc::<Validator>::clone(&validator));
-    let mut results = Vec::new();
-    for (header, validity) in requests {
-        *lock(&validator.0) = validity;
-        let mut request = with_header((), header);
-        let code = interceptor
-            .intercept_request(&mut request)
-            .err()
-            .map_or(Code::Ok, |status| from_tonic(status.code()));
-        let claims = request
-            .extensions()
-            .get::<Claims>()
-            .map(|claims| (claims.subject.clone(), claims.roles.clone(), claims.expires_at));
-        results.push(Auth { code, claims });
-    }
-    results
-}
-
-pub(super) async fn authenticated_calls(requests: Vec<(Option<String>, Validity)>) -> Vec<bool> {
-    let validator = Validator::new();
-    let auth = AuthInterceptor::new(Arc::<Validator>::clone(&validator));
-    let mut client = client(started(GrpcServerBuilder::new(config()).with_interceptor(auth)).await);
-    let mut served = Vec::new();
-    for (header, validity) in requests {
-        *lock(&validator.0) = validity;
-        served.push(
-            soon(client.create_task(with_header(named("a".into()), header)))
-                .await
-                .is_ok(),
-        );
-    }
-    served
-}
-
-pub(super) async fn call_without_token(health: bool, reflection: bool) -> bool {
-    let mut config = config();
-    config.enable_health_check = health;
-    config.enable_reflection = reflection;
-
-    let auth = AuthInterceptor::new(Validator::new());
-    let mut client = client(started(GrpcServerBuilder::new(config).with_interceptor(auth)).await);
-    soon(client.create_task(named("a".into()))).await.is_ok()
+    let call = logged_call(method, 3, Rejection::None).await;
+    let response_path = call.result.map(|metadata| path(&metadata));
+    (call.log.path, response_path)
 }

@@ -1,10 +1,11 @@
 //! Metrics and the `completed` hook.
 
-use super::interceptors::{Validator, lock};
-use super::tasks::{Client, call, first_task, update, watch};
-use super::{client, config, from_tonic, in_time, started};
+use super::auth::Validator;
+use super::tasks::{call, create_any, update, update_message};
+use super::watches::watch;
+use super::{Client, client, config, from_tonic, lock, start, wait_for};
 use ex08::{AuthInterceptor, GrpcServerBuilder, Interceptor, LoggingInterceptor, MetricsCollector, MetricsInterceptor};
-use ex08_protocol::{Code, Input, Method, Metrics, State};
+use ex08_protocol::{Code, Input, Method, Metrics, State, Validity};
 use runner::sorting::sort;
 use std::sync::atomic::{AtomicBool, AtomicI64, Ordering::SeqCst};
 use std::sync::{Arc, Mutex};
@@ -20,16 +21,24 @@ struct Collector {
 }
 
 impl Collector {
-    /// Waits for `active` requests and returns their actual number. A call may end after the client
-    /// has its response.
-    async fn settle(&self, active: i64) -> i64 {
-        in_time(async {
-            while self.active.load(SeqCst) > active {
+    /// Waits until at most `limit` requests are active, and returns their number. A call may end
+    /// after the client has its response.
+    async fn settle(&self, limit: i64) -> i64 {
+        let few_enough = async {
+            while self.active.load(SeqCst) > limit {
                 tokio::time::sleep(Duration::from_millis(1)).await;
             }
-        })
-        .await;
+        };
+        wait_for(few_enough).await;
         self.active.load(SeqCst)
+    }
+
+    /// Waits until no request is active, and returns the sorted records.
+    async fn final_metrics(&self) -> Metrics {
+        let active = self.settle(0).await;
+        let mut recorded = lock(&self.recorded).clone();
+        sort(&mut recorded);
+        Metrics { recorded, active }
     }
 }
 
@@ -71,46 +80,57 @@ impl Interceptor for Completions {
     }
 }
 
+/// Returns the names of the library's three interceptors.
 pub(super) fn names() -> Vec<String> {
-    let auth = AuthInterceptor::new(Validator::new());
+    let validator = Validator(Arc::new(Mutex::new(Validity::Valid)));
+    let auth = AuthInterceptor::new(Arc::new(validator));
     let metrics = MetricsInterceptor::new(Arc::new(Collector::default()));
-    [LoggingInterceptor::new().name(), auth.name(), metrics.name()]
-        .map(str::to_owned)
-        .to_vec()
+    let logging = LoggingInterceptor::new();
+
+    vec![
+        logging.name().to_owned(),
+        auth.name().to_owned(),
+        metrics.name().to_owned(),
+    ]
 }
 
+/// Starts a server with a `MetricsInterceptor` and then [`Completions`]. Returns their collector,
+/// and a client.
 async fn measured_server() -> (Arc<Collector>, Client) {
     let collector = Arc::new(Collector::default());
     let builder = GrpcServerBuilder::new(config())
         .with_interceptor(MetricsInterceptor::new(Arc::<Collector>::clone(&collector)))
         .with_interceptor(Completions(Arc::clone(&collector)));
-    (collector, client(started(builder).await))
+    (collector, client(start(builder).await))
 }
 
+/// Creates a task on a server with metrics, makes the `calls`, and returns what was recorded.
 pub(super) async fn metrics(calls: Vec<(Method, Input)>) -> Metrics {
     let (collector, mut client) = measured_server().await;
-    let id = first_task(&client).await;
+    let id = create_any(&client).await;
+
     for (method, input) in calls {
         collector.rejects.store(input == Input::Rejected, SeqCst);
-        let _ = call(&mut client, method, &id, input != Input::Invalid).await;
+        let is_valid = input != Input::Invalid;
+        let _ = call(&mut client, method, &id, is_valid).await;
     }
-    let active = collector.settle(0).await;
-    let mut recorded = lock(&collector.recorded).clone();
-    sort(&mut recorded);
-    Metrics { recorded, active }
+    collector.final_metrics().await
 }
 
+/// Opens a watch and drops it. Returns the number of active requests before the drop, and the
+/// metrics of `WatchTask` after it.
 pub(super) async fn abandon_watch() -> (i64, Metrics) {
     let (collector, client) = measured_server().await;
-    let id = first_task(&client).await;
+    let id = create_any(&client).await;
+
     let stream = watch(client.clone(), id.clone()).await;
-    let before = collector.settle(1).await;
+    let active_before = collector.settle(1).await;
     drop(stream);
+
     // A server may notice the drop only when it next sends an event.
-    update(client.clone(), vec![(id, State::InProgress); 4]).await;
-    let active = collector.settle(0).await;
-    let mut recorded = lock(&collector.recorded).clone();
-    recorded.retain(|(method, _)| method.ends_with("WatchTask"));
-    sort(&mut recorded);
-    (before, Metrics { recorded, active })
+    update(client.clone(), vec![update_message(id, State::InProgress); 4]).await;
+
+    let mut metrics = collector.final_metrics().await;
+    metrics.recorded.retain(|(method, _)| method.ends_with("WatchTask"));
+    (active_before, metrics)
 }

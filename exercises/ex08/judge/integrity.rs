@@ -1,318 +1,158 @@
-//! Critical checks of the task service: no task or change is lost, duplicated or altered.
-//!
-//! The model follows the server's answers, so error codes, counts, timestamps and the order of
-//! lists do not matter. Only `CreateTask` and `GetTask` must succeed.
-
-use std::collections::BTreeMap;
+//! Critical checks of the stored tasks: no task or change is lost, duplicated or altered.
 
 use ex08_protocol::State::{Completed, Failed, InProgress, Pending};
-use ex08_protocol::{Code, Response, Script, Slot, State, Step, TaskView, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, shrink};
+use ex08_protocol::{Script, Step, steps::*};
+use judge::{Case, Epilogue, PropertyRunner, Verdict, Violation, shrink, with_suffix};
 use proptest::{collection::vec, prelude::*};
-use runner::Protocol;
 
-use crate::judge::tasks::{creating, task, titles, updating};
-use crate::judge::{T0, T1, T2, UNKNOWN_TASK, W0, W1};
+use crate::judge::generators::{after_creating, any_changes, any_create, any_list, any_title, task, titles};
+use crate::judge::model::keeps_tasks;
+use crate::judge::{T0, T1, T2, UNKNOWN_TASK};
 
-/// A server that refuses a title of more bytes than this loses nothing, and is not capped.
-const ORDINARY_TITLE_BYTES: usize = 100;
-
-/// The fields of a task that the client chooses.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-struct Task {
-    title: String,
-    description: String,
-    metadata: Vec<(String, String)>,
-    status: String,
-}
-
-impl Task {
-    fn pending(title: &str, description: &str, metadata: &[(String, String)]) -> Self {
-        let mut metadata = metadata.to_vec();
-        metadata.sort();
-        Self {
-            title: title.to_owned(),
-            description: description.to_owned(),
-            metadata,
-            status: name(Pending).to_owned(),
-        }
-    }
-
-    fn of(view: &TaskView) -> Self {
-        Self {
-            status: view.status.clone(),
-            ..Self::pending(&view.title, &view.description, &view.metadata)
-        }
-    }
-}
-
-fn name(state: State) -> &'static str {
-    match state {
-        Pending => "PENDING",
-        InProgress => "IN_PROGRESS",
-        Completed => "COMPLETED",
-        Failed => "FAILED",
-    }
-}
-
-/// Returns whether the server ended the call with an error status.
-fn is_error(code: Code) -> bool {
-    (Code::Cancelled..=Code::Unauthenticated).contains(&code)
-}
-
-/// Requires that a list has each wanted task, and no task that does not exist, in any order.
-fn check_list(at: usize, tasks: &[Task], wanted: Option<State>, listed: &[TaskView]) -> Result<(), Violation> {
-    let mut left: Vec<&Task> = tasks.iter().collect();
-    for found in listed.iter().map(Task::of) {
-        let Some(place) = left.iter().position(|task| **task == found) else {
-            return Err(Violation::new(
-                at,
-                "only acknowledged tasks, once each",
-                format!("also {found:?}"),
-            ));
-        };
-        left.remove(place);
-    }
-    match left
-        .iter()
-        .find(|task| wanted.is_none_or(|state| task.status == name(state)))
-    {
-        Some(lost) => Err(Violation::new(at, format!("a list with {lost:?}"), "it is missing")),
-        None => Ok(()),
-    }
-}
-
-fn keeps_tasks(case: &Case<'_, Script>) -> Result<(), Violation> {
-    // `slots` maps the script's numbers to tasks. The IDs of an import may come in any order, so
-    // they have none.
-    let (mut tasks, mut slots): (Vec<Task>, Vec<Option<usize>>) = (Vec::new(), Vec::new());
-    for (at, step, seen) in case.steps() {
-        match (step, seen) {
-            (
-                Step::create {
-                    title,
-                    description,
-                    metadata,
-                },
-                Response::create(Ok(_)),
-            ) => {
-                slots.push(Some(tasks.len()));
-                tasks.push(Task::pending(title, description, metadata));
-            }
-            (Step::create { title, .. }, _) if (1..=ORDINARY_TITLE_BYTES).contains(&title.len()) => {
-                return Err(Violation::new(at, "a new task", Script::show(seen)));
-            }
-            (Step::import { titles }, Response::import(Ok((_, ids)))) => {
-                let metadata = [("k".to_owned(), "v".to_owned())];
-                tasks.extend(titles.iter().map(|title| Task::pending(title, "imported", &metadata)));
-                slots.resize(slots.len() + (*ids).min(titles.len() + 1), None);
-            }
-            (Step::import_oversized { titles }, Response::import_oversized(Ok((created, ids)))) => {
-                if *ids <= titles.len() && *created as usize <= titles.len() {
-                    return Err(Violation::new(at, "an error, or every task", Script::show(seen)));
-                }
-                // The server has no size limit.
-                return Ok(());
-            }
-            (Step::update { changes }, Response::update((events, code))) => {
-                for (k, state) in changes.iter().take(events.len()) {
-                    let Some(Some(index)) = slots.get(usize::from(*k)) else {
-                        return Ok(());
-                    };
-                    name(*state).clone_into(&mut tasks[*index].status);
-                }
-                // A change that got no answer may have been applied.
-                if events.len() < changes.len() && !is_error(*code) {
-                    return Ok(());
-                }
-            }
-            (Step::get { k }, Response::get(found)) => match (slots.get(usize::from(*k)), found) {
-                (Some(Some(index)), Ok(view)) if tasks[*index] == Task::of(view) => {}
-                (Some(None), Ok(view)) if tasks.contains(&Task::of(view)) => {}
-                (None, Err(_)) => {}
-                (slot, _) => {
-                    let expected = match slot {
-                        Some(Some(index)) => format!("{:?}", tasks[*index]),
-                        Some(None) => "an imported task".to_owned(),
-                        None => "an error, because no task has this ID".to_owned(),
-                    };
-                    return Err(Violation::new(at, expected, Script::show(seen)));
-                }
-            },
-            (Step::list { state }, Response::list(Ok(listed))) => check_list(at, &tasks, *state, listed)?,
-            _ => {}
-        }
-    }
-    Ok(())
-}
-
-/// The property [`keeps_tasks`] for scripts without imports, which names the broken requirement.
-fn keeps_created_tasks(case: &Case<'_, Script>) -> Result<(), Violation> {
-    keeps_tasks(case).map_err(|violation| {
-        let has_update = case
-            .steps()
-            .take(violation.step)
-            .any(|(_, step, _)| matches!(step, Step::update { .. }));
-
-        match case.steps().nth(violation.step) {
-            Some((_, Step::get { .. }, _)) if has_update => {
-                violation.rule("R4: an update stores the new status of its task, and changes nothing else.")
-            }
-            Some((_, Step::create { .. } | Step::get { .. }, _)) => {
-                violation.rule("R1: a task with a title is created, and `GetTask` returns its fields.")
-            }
-            // A list also shows the mistakes of creations and updates.
-            _ => violation,
-        }
-    })
-}
+/// After each history the server is left idle, and then each read and list is repeated.
+const IDLE_SERVER: Epilogue<Step> = Epilogue {
+    pass_time: |_| vec![idle()],
+    is_query: |step| matches!(step, Step::get { .. } | Step::list { .. }),
+};
 
 /// R1, R2, R4: reads and lists show every acknowledged task once, with its fields and its last
 /// acknowledged status.
 pub fn tasks_keep_their_acknowledged_state(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![
-        3 => creating(),
+        3 => any_create(),
         1 => Just(task("")),
-        3 => updating(),
-        3 => (0..6_u16).prop_map(get),
-        1 => Just(list(Some(InProgress))),
+        3 => any_changes(T0..4).prop_map(update),
+        1 => any_changes(T0..T2).prop_map(update_at_once),
+        3 => (T0..6).prop_map(get),
+        1 => any_list(),
     ];
-    let scripts = (vec(creating(), 2..5), vec(step, 4..12))
-        .prop_map(|(first, then)| [first, then, vec![get(T0), get(T1), list(None)]].concat());
-    let mut metadata = Vec::from_iter(titles(300).into_iter().map(|key| (key, "v".to_owned())));
-    metadata.push(("K".into(), String::new()));
-    let long = create("é".repeat(1100), "d".repeat(70_000), metadata);
-    let changes = vec![(T1, InProgress), (T1, Completed), (T0, Failed), (T0, Pending)];
-    let examples = [vec![
+    let histories = after_creating(2..5, step, 4..12);
+    let reads = [get(T0), get(T1), list(None)];
+
+    property
+        .every(shrink::if_short(fixed_histories()), keeps_created_tasks)
+        .and_then(|| {
+            property.epilogue(IDLE_SERVER).cases(6);
+            property.forall(with_suffix(histories, &reads), keeps_created_tasks)
+        })
+}
+
+/// Returns histories that six generated ones may miss.
+fn fixed_histories() -> Vec<Vec<Step>> {
+    let mut large_metadata = vec![("K".to_owned(), String::new())];
+    for key in titles(300) {
+        large_metadata.push((key, "v".to_owned()));
+    }
+    let large_fields_are_cut = vec![
+        create("é".repeat(1100), "d".repeat(70_000), large_metadata),
+        get(T0),
+        list(None),
+    ];
+
+    let equal_tasks_share_a_status = vec![
         task("a"),
         task("a"),
-        long,
-        update(changes),
+        task("b"),
+        update(vec![(T1, InProgress), (T1, Completed), (T0, Failed), (T0, Pending)]),
         get(T0),
         get(T1),
         get(T2),
         list(Some(Pending)),
         list(Some(Completed)),
-        // A stream that fails keeps the changes that it has answered.
+    ];
+    let failed_stream_undoes_its_changes = vec![
+        task("a"),
         update(vec![(T0, InProgress), (UNKNOWN_TASK, Failed)]),
         list(None),
-    ]];
-    property
-        .cases(4)
-        .forall(scripts, keeps_created_tasks)
-        .and_then(|| property.every(shrink::if_short(examples), keeps_created_tasks))
+    ];
+    vec![
+        equal_tasks_share_a_status,
+        failed_stream_undoes_its_changes,
+        large_fields_are_cut,
+    ]
+}
+
+/// Checks [`keeps_tasks`] on a script without imports, and names the broken requirement.
+fn keeps_created_tasks(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let Err(violation) = keeps_tasks(case) else {
+        return Ok(());
+    };
+
+    let steps: Vec<&Step> = case.steps().map(|(_, step, _)| step).collect();
+    let is_update = |step: &&Step| matches!(step, Step::update { .. } | Step::update_at_once { .. });
+    let follows_update = steps[..violation.step].iter().any(is_update);
+
+    let rule = match steps[violation.step] {
+        Step::get { .. } if follows_update => {
+            "R4: an update stores the new status of its task, and changes nothing else."
+        }
+        Step::create { .. } | Step::get { .. } => {
+            "R1: a task with a title is created, and `GetTask` returns its fields."
+        }
+        // A list also shows the mistakes of creations and updates, so no single rule applies.
+        _ => return Err(violation),
+    };
+    Err(violation.rule(rule))
 }
 
 /// R3: an import that succeeds creates all its tasks, and one that fails creates none, whether a
 /// title is empty or the stream breaks.
 pub fn import_creates_all_or_nothing(property: &mut PropertyRunner<Script>) -> Verdict {
-    let bad = |before, after| import([titles(before), vec![String::new()], titles(after)].concat());
+    let last_title_is_not_checked_first = import_with_empty_title(1, 0);
+    let first_error_is_skipped = import_with_empty_title(0, 1);
+    let rollback_is_partial = import_with_empty_title(2, 2);
+    let equal_titles_are_merged = import(vec!["a".into(), "b".into(), "b".into()]);
+    let broken_stream_counts_as_ended = import_oversized(titles(2));
+    let long_import_is_cut = import(titles(130));
+    let full_batch_is_stored_early = import_with_empty_title(1025, 0);
+
     let imports = [
-        bad(1, 0),
-        bad(0, 1),
-        bad(2, 2),
-        import(vec!["a".into(), "b".into(), "b".into()]),
-        import_oversized(titles(2)),
-        import(titles(130)),
-        bad(1025, 0),
+        last_title_is_not_checked_first,
+        first_error_is_skipped,
+        rollback_is_partial,
+        equal_titles_are_merged,
+        broken_stream_counts_as_ended,
+        long_import_is_cut,
+        full_batch_is_stored_early,
     ];
-    let examples = imports.map(|first| {
-        let second = import(vec!["c".into()]);
-        vec![task("a"), first, task("b"), second, get(T0), get(T1), list(None)]
-    });
+    let reads = [get(T0), get(T1), list(None)];
 
-    property.every(shrink::if_short(examples), keeps_tasks)
-}
-
-/// Requires that each watcher reads the statuses of its task in order, up to an error. A repeated
-/// status may be left out, and events about other tasks are ignored.
-fn skips_no_change(case: &Case<'_, Script>) -> Result<(), Violation> {
-    // For each watcher, its task and the statuses since it began.
-    let mut due: BTreeMap<u8, (Slot, Vec<&str>)> = BTreeMap::new();
-    for (at, step, seen) in case.steps() {
-        match (step, seen) {
-            (Step::watch { w, k }, Response::watch(Ok(first))) => {
-                due.insert(*w, (*k, vec![first.status.as_str()]));
-            }
-            (Step::unwatch { w }, _) => {
-                due.remove(w);
-            }
-            (Step::update_at_once { changes }, Response::update_at_once(answered)) => {
-                if *answered != Ok(changes.len()) {
-                    return Ok(());
-                }
-                for (watched, statuses) in due.values_mut() {
-                    let own_changes = changes.iter().filter(|(k, _)| *k == *watched);
-                    statuses.extend(own_changes.map(|(_, state)| name(*state)));
-                }
-            }
-            (Step::events { w, .. }, Response::events((events, code))) => {
-                let Some((watched, mut expected)) = due.remove(w) else {
-                    continue;
-                };
-                let is_watched = |event: &&TaskView| event.task.is_none_or(|task| task == usize::from(watched));
-                let mut read = vec![expected[0]];
-                read.extend(events.iter().filter(is_watched).map(|event| event.status.as_str()));
-                expected.dedup();
-                read.dedup();
-                let is_cut = is_error(*code) || *code == Code::StillOpen;
-                if read != expected && !(is_cut && expected.starts_with(&read)) {
-                    let expected = format!("all {} changes of status, or an error", expected.len() - 1);
-                    return Err(Violation::new(
-                        at,
-                        expected,
-                        format!("{} changes, then {code:?}", read.len() - 1),
-                    ));
-                }
-            }
-            (Step::lag { count }, Response::lag(Some((read, code)))) if read != count && !is_error(*code) => {
-                let expected = format!("all {count} changes of status, or an error");
-                return Err(Violation::new(at, expected, format!("{read} changes, then {code:?}")));
-            }
-            _ => {}
-        }
-    }
-    Ok(())
-}
-
-/// More changes than the HTTP/2 window and a channel of 10,000 hold together.
-const LONG_LAG: u16 = 13_000;
-
-/// R5: a watch delivers every change of status in order, or ends with an error, however many
-/// watchers there are and however far it lags.
-pub fn watch_skips_no_change(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = |(watchers, count): (u8, u16)| {
-        let changes = (0..count).map(|n| (T0, if n % 2 == 0 { InProgress } else { Pending }));
-        let mut script = vec![task("a")];
-        script.extend((0..=watchers).map(|w| watch(w, T0)));
-        script.extend([unwatch(watchers), update_at_once(changes.collect())]);
-        script.extend((0..watchers).map(|w| events(w, count)));
-        script
-    };
-    // An imported task and a created one are watched at the same time, and one of them fails.
-    let two_tasks = vec![
-        import(titles(1)),
-        task("a"),
-        watch(W0, T0),
-        watch(W1, T1),
-        update_at_once(vec![(T0, InProgress), (T1, InProgress), (T0, Failed), (T1, Pending)]),
-        events(W0, 2),
-        events(W1, 2),
-    ];
-    // A task is watched again after its only watcher has left and it has been reopened.
-    let reopened = vec![
-        task("a"),
-        watch(W0, T0),
-        unwatch(W0),
-        update_at_once(vec![(T0, Completed), (T0, Pending)]),
-        watch(W1, T0),
-        update_at_once(vec![(T0, InProgress), (T0, Pending)]),
-        events(W1, 2),
-    ];
-
-    let watchers_and_changes = [(1, 2), (3, 9), (40, 2), (1, 260)];
     property
-        .every(shrink::if_short(watchers_and_changes.map(script)), skips_no_change)
-        .and_then(|| property.every_unless_panic([two_tasks, reopened], skips_no_change))
-        .and_then(|| property.burst(&[lag(LONG_LAG)], skips_no_change))
+        .every(shrink::if_short(imports.map(among_other_tasks)), keeps_tasks)
+        .and_then(|| {
+            property.epilogue(IDLE_SERVER).cases(4);
+            property.forall(with_suffix(import_histories(), &reads), keeps_tasks)
+        })
+}
+
+/// Returns an import whose empty title has this many valid titles `before` and `after` it.
+fn import_with_empty_title(before: u16, after: u16) -> Step {
+    import([titles(before), vec![String::new()], titles(after)].concat())
+}
+
+/// Returns a script that adds tasks before and after `first_import`, and then reads them.
+fn among_other_tasks(first_import: Step) -> Vec<Step> {
+    let second_import = import(vec!["c".into()]);
+    vec![
+        task("a"),
+        first_import,
+        task("b"),
+        second_import,
+        get(T0),
+        get(T1),
+        list(None),
+    ]
+}
+
+/// Generates histories in which valid and invalid imports mix with creations and reads.
+fn import_histories() -> impl Strategy<Value = Vec<Step>> {
+    let invalid_import = (0..4_u16, 0..3_u16).prop_map(|(before, after)| import_with_empty_title(before, after));
+    let step = prop_oneof![
+        3 => vec(any_title(), 0..5).prop_map(import),
+        2 => invalid_import,
+        1 => any_create(),
+        2 => (T0..10).prop_map(get),
+        1 => any_list(),
+    ];
+    after_creating(0..3, step, 5..10)
 }

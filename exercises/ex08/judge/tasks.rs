@@ -1,244 +1,175 @@
-//! Checks of the task service.
+//! Checks that compare the creation, listing, import and update of tasks with the reference.
 
 use ex08_protocol::State::{Completed, Failed, InProgress, Pending};
-use ex08_protocol::{Code, Response, Script, State, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink};
-use proptest::{collection::vec, prelude::*, sample::select};
+use ex08_protocol::{Response, Script, Slot, Step, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
+use proptest::{collection::vec, prelude::*};
 
-use crate::judge::{T0, T1, T2, T3, UNKNOWN_TASK, W0, W1};
+use crate::judge::generators::{STATES, after_creating, any_changes, any_create, any_list, any_title, task, titles};
+use crate::judge::{PAST_U8, T0, T1, T2, T3, UNKNOWN_TASK};
 
-/// More tasks than a byte can count.
-const MANY_TASKS: u16 = 260;
-
-fn title() -> impl Strategy<Value = String> {
-    select(vec!["buy", "sell", "é", "a long title with blanks"]).prop_map(str::to_owned)
-}
-
-fn state() -> impl Strategy<Value = State> {
-    select(vec![Pending, InProgress, Completed, Failed])
-}
-
-pub(super) fn creating() -> impl Strategy<Value = Step> {
-    let pair = (select(vec!["k", "l", "m"]), title()).prop_map(|(key, value)| (key.to_owned(), value));
-    // Keys are distinct, so that the result does not depend on how duplicates are resolved.
-    let metadata = vec(pair, 0..3).prop_map(|mut pairs| {
-        pairs.sort();
-        pairs.dedup_by(|one, other| one.0 == other.0);
-        pairs
-    });
-    (title(), title(), metadata).prop_map(|(title, description, metadata)| create(title, description, metadata))
-}
-
-pub(super) fn task(title: &str) -> Step {
-    create(title.into(), String::new(), Vec::new())
-}
-
-/// Returns distinct titles that are not in sorted order.
-pub(super) fn titles(count: u16) -> Vec<String> {
-    (0..count).rev().map(|n| n.to_string()).collect()
-}
-
-pub(super) fn updating() -> impl Strategy<Value = Step> {
-    vec((0..4_u16, state()), 1..5).prop_map(update)
-}
-
-/// Generates the creation of a few tasks, followed by `steps`.
-fn after_some(steps: impl Strategy<Value = Step>, longest: usize) -> impl Strategy<Value = Vec<Step>> {
-    (vec(creating(), 1..5), vec(steps, 1..longest)).prop_map(|(first, then)| [first, then].concat())
+/// Compares with the reference: first scripts with fewer than `steps` of `step` after some
+/// creations, and then the `fixed` scripts.
+fn compare(
+    property: &mut PropertyRunner<Script>,
+    step: impl Strategy<Value = Step>,
+    steps: usize,
+    fixed: Vec<Vec<Step>>,
+) -> Verdict {
+    property
+        .cases(4)
+        .forall(after_creating(1..5, step, 1..steps), matches_reference)
+        .and_then(|| property.every(shrink::if_short(fixed), matches_reference))
 }
 
 /// R1: a created task is pending, has the request's fields and its creation time, and can be read
 /// by its ID.
 pub fn created_tasks_can_be_read(property: &mut PropertyRunner<Script>) -> Verdict {
-    let steps = prop_oneof![1 => creating(), 2 => (0..6_u16).prop_map(get)];
-    let metadata = vec![
+    let step = prop_oneof![1 => any_create(), 2 => (T0..6).prop_map(get)];
+
+    let equal_requests_share_an_id = vec![task("a"), task("a"), get(T0), get(T1)];
+
+    let odd_metadata = vec![
         ("K".into(), "V".into()),
         ("k".into(), "".into()),
         ("".into(), " é".into()),
     ];
-    let examples = [
-        vec![task("a"), task("a"), get(T0), get(T1)],
-        vec![create(" A\n".into(), " B ".into(), metadata), get(T0)],
-        vec![
-            create(
-                "é".repeat(1100),
-                "d".repeat(70_000),
-                (0..70).map(|n| (n.to_string(), "v".repeat(300))).collect(),
-            ),
-            get(T0),
-        ],
-    ];
-    property
-        .cases(4)
-        .forall(after_some(steps, 12), matches_reference)
-        .and_then(|| property.every(shrink::if_short(examples), matches_reference))
+    let fields_are_normalised = vec![create(" A\n".into(), " B ".into(), odd_metadata), get(T0)];
+
+    let large_metadata = (0..70).map(|key| (key.to_string(), "v".repeat(300))).collect();
+    let large_fields_are_cut = vec![create("é".repeat(1100), "d".repeat(70_000), large_metadata), get(T0)];
+
+    let fixed = vec![equal_requests_share_an_id, fields_are_normalised, large_fields_are_cut];
+    compare(property, step, 12, fixed)
 }
 
 /// R1: an empty title gives `INVALID_ARGUMENT` and creates nothing; an unknown ID gives
 /// `NOT_FOUND`.
 pub fn invalid_requests_return_the_specified_status_code(property: &mut PropertyRunner<Script>) -> Verdict {
-    let bad = Just(create(String::new(), "no title".to_owned(), Vec::new()));
-    let steps = prop_oneof![2 => bad, 1 => creating(), 2 => Just(get(99)), 1 => Just(list(None))];
-    let examples = [vec![
+    let step = prop_oneof![
+        2 => Just(create(String::new(), "no title".to_owned(), Vec::new())),
+        1 => any_create(),
+        2 => Just(get(Slot::MAX)),
+        1 => Just(list(None)),
+    ];
+
+    let ids_are_compared_inexactly = vec![
         task(""),
         task("a"),
         get_altered(1, "".into()),
-        get_altered(255, "".into()),
+        get_altered(u8::MAX, "".into()),
         get_altered(0, "7".into()),
         get_altered(0, " ".into()),
         list(None),
-    ]];
-    property
-        .cases(4)
-        .forall(after_some(steps, 10), matches_reference)
-        .and_then(|| property.every(shrink::if_short(examples), matches_reference))
+    ];
+    compare(property, step, 10, vec![ids_are_compared_inexactly])
 }
 
 /// R2: `ListTasks` streams all tasks, or those with the given status, in order of creation.
 pub fn lists_stream_tasks_in_order(property: &mut PropertyRunner<Script>) -> Verdict {
-    let looking = proptest::option::of(state()).prop_map(list);
-    let steps = prop_oneof![1 => creating(), 1 => updating(), 3 => looking];
-    let changes = vec![
-        (17, Failed),
+    let step = prop_oneof![
+        1 => any_create(),
+        1 => any_changes(T0..4).prop_map(update),
+        3 => any_list(),
+    ];
+    compare(property, step, 12, vec![list_is_sorted_by_another_field()])
+}
+
+/// Returns a script in which the order of creation differs from the orders of the titles, of the
+/// IDs as text, and of the last changes. It ends with each kind of list.
+fn list_is_sorted_by_another_field() -> Vec<Step> {
+    const TASKS: u16 = 18;
+
+    let mut script = vec![list(None)];
+    script.extend(titles(TASKS).iter().map(|title| task(title)));
+    script.push(update(vec![
+        (TASKS - 1, Failed),
         (T2, Failed),
         (T1, Completed),
         (T0, Completed),
         (T0, Pending),
         (T3, InProgress),
-    ];
-    let examples = [[
-        vec![list(None)],
-        titles(18).iter().map(|title| task(title)).collect(),
-        vec![update(changes), list(None)],
-        [Pending, InProgress, Completed, Failed]
-            .map(|state| list(Some(state)))
-            .to_vec(),
-    ]
-    .concat()];
-    property
-        .cases(4)
-        .forall(after_some(steps, 12), matches_reference)
-        .and_then(|| property.every(shrink::if_short(examples), matches_reference))
+    ]));
+
+    script.push(list(None));
+    script.extend(STATES.map(|state| list(Some(state))));
+    script
 }
 
 /// R3: `ImportTasks` creates the streamed tasks in order, or gives `INVALID_ARGUMENT` for an empty
 /// title.
 pub fn an_import_creates_what_was_streamed(property: &mut PropertyRunner<Script>) -> Verdict {
-    let importing = vec(title(), 0..20).prop_map(import);
-    let steps = prop_oneof![2 => importing, 1 => Just(list(None)), 1 => (0..20_u16).prop_map(get)];
-    let examples = [
-        vec![
-            import(Vec::new()),
-            import(vec!["a".into(), "".into()]),
-            import(vec!["b".into(), "b".into(), "a".into()]),
-            task("c"),
-            import(titles(1)),
-            list(None),
-        ],
-        vec![
-            import(titles(MANY_TASKS)),
-            get(T0),
-            get(MANY_TASKS - 1),
-            update(vec![(MANY_TASKS - 1, Failed)]),
-            list(Some(Failed)),
-            list(None),
-        ],
+    let step = prop_oneof![
+        2 => vec(any_title(), 0..20).prop_map(import),
+        1 => Just(list(None)),
+        1 => (T0..20).prop_map(get),
     ];
-    property
-        .cases(4)
-        .forall(after_some(steps, 8), matches_reference)
-        .and_then(|| property.every(shrink::if_short(examples), matches_reference))
+
+    let empty_or_repeated_input_is_mishandled = vec![
+        import(Vec::new()),
+        import(vec!["a".into(), "".into()]),
+        import(vec!["b".into(), "b".into(), "a".into()]),
+        task("c"),
+        import(titles(1)),
+        list(None),
+    ];
+
+    let last_task = PAST_U8 - 1;
+    let long_import_is_cut = vec![
+        import(titles(PAST_U8)),
+        get(T0),
+        get(last_task),
+        update(vec![(last_task, Failed)]),
+        list(Some(Failed)),
+        list(None),
+    ];
+    compare(
+        property,
+        step,
+        8,
+        vec![empty_or_repeated_input_is_mishandled, long_import_is_cut],
+    )
 }
 
 /// R4: each update is answered at once with the changed task; an unknown task ends the stream with
 /// `NOT_FOUND`.
 pub fn updates_are_answered_one_by_one(property: &mut PropertyRunner<Script>) -> Verdict {
-    let steps = prop_oneof![3 => updating(), 1 => (0..5_u16).prop_map(get)];
-    let states = [Pending, InProgress, Completed, Failed];
-    let pairs = states
-        .into_iter()
-        .flat_map(|from| states.map(|to| [(0, from), (0, to)]).concat());
-    let later = [task("a"), next_second(), update(vec![(T0, InProgress)])];
-    let examples = [
-        vec![task("a"), update(pairs.collect()), get(T0)],
-        vec![
-            task("a"),
-            update_at_once(Vec::new()),
-            update_at_once(vec![(T0, InProgress), (UNKNOWN_TASK, Failed), (T0, Failed)]),
-            get(T0),
-        ],
-        vec![task("a"), update_at_once(vec![(T0, InProgress); 260])],
-    ];
-    property
-        .cases(4)
-        .forall(after_some(steps, 8), matches_reference)
-        .and_then(|| property.every(shrink::if_short(examples), matches_reference))
-        .and_then(|| property.every(shrink::never([&later]), keeps_the_creation_time))
-}
+    let step = prop_oneof![3 => any_changes(T0..4).prop_map(update), 1 => (T0..5).prop_map(get)];
 
-fn keeps_the_creation_time(case: &Case<'_, Script>) -> Result<(), Violation> {
-    match case.steps().next_back() {
-        Some((at, _, Response::update((tasks, _)))) if tasks.iter().any(|task| !task.valid_times) => {
-            Err(Violation::new(
-                at,
-                "the original created_at, and updated_at >= created_at",
-                "created_at has changed or is after updated_at",
-            ))
+    let mut every_transition = Vec::new();
+    for from in STATES {
+        for to in STATES {
+            every_transition.extend([(T0, from), (T0, to)]);
         }
-        _ => Ok(()),
     }
-}
-
-/// Checks that a lagging watch delivers every change, or a prefix and then an error status.
-fn has_no_gap(case: &Case<'_, Script>) -> Result<(), Violation> {
-    if let (Some((_, _, Response::events((actual, code)))), Some(Response::events((expected, _)))) =
-        (case.steps().next_back(), case.expected().last())
-        && (Code::Cancelled..=Code::Unauthenticated).contains(code)
-        && expected.starts_with(actual)
-    {
-        return Ok(());
-    }
-    matches_reference(case)
-}
-
-/// R5: `WatchTask` streams the current state and each change in order, and ends after `COMPLETED`
-/// or `FAILED`.
-pub fn a_watch_sees_every_change_and_ends(property: &mut PropertyRunner<Script>) -> Verdict {
-    let running = select(vec![Pending, InProgress]);
-    let last = select(vec![None, Some(Completed), Some(Failed)]);
-    let following = (0..6_u16, vec(running, 1..10), last).prop_map(|(k, mut changes, last)| {
-        changes.extend(last);
-        follow(k, changes)
-    });
-    let mut shared = vec![task("a"), task("b"), watch(20, T1)];
-    shared.extend((0..18).map(|w| watch(w, T0)));
-    shared.extend([
-        unwatch(W1),
-        update(vec![(T0, InProgress), (T0, Pending), (T0, Failed), (T1, Completed)]),
-    ]);
-    shared.extend([0, 2, 17, 20].map(|w| events(w, 3)));
-    let burst = (0..260)
-        .map(|n| (0, if n % 3 == 0 { Pending } else { InProgress }))
-        .chain([(T0, Completed)]);
-    let lagging = [
+    let some_transition_is_refused = vec![task("a"), update(every_transition), get(T0)];
+    let stream_goes_on_after_unknown_task = vec![
         task("a"),
-        watch(W0, T0),
-        update_at_once(burst.collect()),
-        events(W0, 261),
+        update_at_once(Vec::new()),
+        update_at_once(vec![(T0, InProgress), (UNKNOWN_TASK, Failed), (T0, Failed)]),
+        get(T0),
     ];
-    let examples = [Completed, Failed].map(|last| {
-        vec![
-            task("a"),
-            follow(T0, vec![Pending, last, InProgress]),
-            follow(T0, vec![InProgress, last]),
-            follow(T0, vec![Pending]),
-            follow(9, vec![last]),
-        ]
-    });
-    property
-        .cases(4)
-        .forall(after_some(following, 6), matches_reference)
-        .and_then(|| property.every(shrink::if_short(examples), matches_reference))
-        .and_then(|| property.every(shrink::never([&shared]), matches_reference))
-        .and_then(|| property.every(shrink::never([&lagging]), has_no_gap))
+    let long_stream_loses_events = vec![task("a"), update_at_once(vec![(T0, InProgress); PAST_U8.into()])];
+    let update_resets_created_at = [task("a"), next_second(), update(vec![(T0, InProgress)])];
+
+    let fixed = vec![
+        some_transition_is_refused,
+        stream_goes_on_after_unknown_task,
+        long_stream_loses_events,
+    ];
+    compare(property, step, 8, fixed)
+        .and_then(|| property.every(shrink::never([update_resets_created_at]), keeps_the_creation_time))
+}
+
+/// Requires valid timestamps in the events of the update that ends the script.
+fn keeps_the_creation_time(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let Some((at, _, Response::update(events))) = case.steps().next_back() else {
+        return Ok(());
+    };
+
+    let has_valid_times = events.tasks.iter().all(|task| task.valid_times);
+    let expected = "the original created_at, and updated_at >= created_at";
+    let actual = "created_at has changed or is after updated_at";
+    ensure!(has_valid_times, Violation::new(at, expected, actual));
+    Ok(())
 }

@@ -1,0 +1,105 @@
+//! `call_with_retry` with scripted attempts, on tokio's paused clock.
+
+use super::balancing::{client_config, listen};
+use super::{from_tonic, lock};
+use ex08::{ClientError, GrpcClient, GrpcClientConfig, RetryPolicy};
+use ex08_protocol::{Code, Outcome, Policy, RetriedCall};
+use runner::trace;
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+use tokio::time::Instant;
+use tonic::{Response, Status};
+
+/// The duration of an attempt with the code `NoResponse`, which exceeds every timeout.
+const STALL_MS: u64 = 600_000;
+
+/// Makes the same call twice through one client. Attempts take `attempt_ms`, and fail with each of
+/// the `codes` before one succeeds.
+pub(super) async fn retry(policy: Policy, attempt_ms: u64, codes: Vec<Code>) -> Vec<RetriedCall> {
+    let (_listeners, endpoints) = listen(1);
+    let Ok(client) = GrpcClient::<()>::connect(retrying_config(&policy, endpoints)).await else {
+        return vec![RetriedCall {
+            outcome: Outcome::ConnectionFailed,
+            intervals_ms: Vec::new(),
+        }];
+    };
+
+    tokio::time::pause();
+    let first = timed_call(&client, attempt_ms, codes.clone()).await;
+    let second = timed_call(&client, attempt_ms, codes).await;
+    tokio::time::resume();
+
+    vec![first, second]
+}
+
+/// Returns the configuration of a client with this `policy`.
+fn retrying_config(policy: &Policy, endpoints: Vec<String>) -> GrpcClientConfig {
+    let mut config = client_config(endpoints);
+    config.connection_pool_size = 1;
+    config.request_timeout_ms = policy.request_timeout_ms;
+    config.retry_policy = RetryPolicy {
+        max_retries: policy.max_retries,
+        initial_backoff_ms: policy.initial_backoff_ms,
+        max_backoff_ms: policy.max_backoff_ms,
+        backoff_multiplier: policy.multiplier,
+        retryable_codes: policy.retryable_codes.iter().copied().map(to_tonic).collect(),
+    };
+    config
+}
+
+/// Calls `call_with_retry` once, and measures the time from each attempt to the next.
+async fn timed_call(client: &GrpcClient<()>, attempt_ms: u64, codes: Vec<Code>) -> RetriedCall {
+    let starts = Arc::new(Mutex::new(Vec::new()));
+    let shared_starts = Arc::clone(&starts);
+    let attempt = move |request: u32| {
+        let mut starts = lock(&shared_starts);
+        let code = codes.get(starts.len()).copied().unwrap_or(Code::Ok);
+        starts.push(Instant::now());
+
+        trace::message("client", "server", format_args!("attempt {}", starts.len()));
+        respond(request, attempt_ms, code)
+    };
+
+    let any_request = 7_u32;
+    let outcome = outcome(client.call_with_retry(any_request, attempt).await);
+    trace::local("client", format_args!("{outcome:?}"));
+
+    // The last interval ends with the return.
+    let mut times = lock(&starts);
+    times.push(Instant::now());
+    let intervals_ms = times.windows(2).map(|pair| milliseconds(pair[1] - pair[0])).collect();
+    RetriedCall { outcome, intervals_ms }
+}
+
+/// Plays the server in one attempt: answers with `code` after `attempt_ms`. For `NoResponse`, the
+/// answer is a success that comes far too late.
+async fn respond(request: u32, attempt_ms: u64, code: Code) -> Result<Response<u32>, Status> {
+    let duration_ms = if code == Code::NoResponse { STALL_MS } else { attempt_ms };
+    if duration_ms > 0 {
+        tokio::time::sleep(Duration::from_millis(duration_ms)).await;
+    }
+
+    trace::message("server", "client", format_args!("{code:?}"));
+    match code {
+        Code::Ok | Code::NoResponse => Ok(Response::new(request)),
+        _ => Err(Status::new(to_tonic(code), "scripted failure")),
+    }
+}
+
+fn to_tonic(code: Code) -> tonic::Code {
+    tonic::Code::from(code as i32)
+}
+
+fn outcome(result: Result<u32, ClientError>) -> Outcome {
+    match result {
+        Ok(_) => Outcome::Success,
+        Err(ClientError::GrpcError(status)) => Outcome::GrpcError(from_tonic(status.code())),
+        Err(ClientError::RetriesExhausted) => Outcome::RetriesExhausted,
+        Err(ClientError::Timeout) => Outcome::Timeout,
+        Err(ClientError::ConnectionFailed(_)) => Outcome::ConnectionFailed,
+    }
+}
+
+fn milliseconds(time: Duration) -> u64 {
+    u64::try_from(time.as_millis()).unwrap_or(u64::MAX)
+}

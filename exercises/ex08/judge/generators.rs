@@ -1,0 +1,56 @@
+//! Steps of the task service, and generators of them.
+
+use std::ops::Range;
+
+use ex08_protocol::State::{Completed, Failed, InProgress, Pending};
+use ex08_protocol::{Slot, State, Step, steps::*};
+use proptest::collection::{btree_map, vec};
+use proptest::{prelude::*, sample::select};
+
+pub(super) const STATES: [State; 4] = [Pending, InProgress, Completed, Failed];
+
+/// Returns the step that creates a task with only a title.
+pub(super) fn task(title: &str) -> Step {
+    create(title.into(), String::new(), Vec::new())
+}
+
+/// Returns distinct titles that are not in sorted order.
+pub(super) fn titles(count: u16) -> Vec<String> {
+    (0..count).rev().map(|number| number.to_string()).collect()
+}
+
+/// Generates one of a few valid titles, so that titles often repeat.
+pub(super) fn any_title() -> impl Strategy<Value = String> {
+    select(vec!["buy", "sell", "é", "a long title with blanks"]).prop_map(str::to_owned)
+}
+
+/// Generates a valid `create` step.
+pub(super) fn any_create() -> impl Strategy<Value = Step> {
+    // Keys are distinct, so that the result does not depend on how duplicates are resolved.
+    let key = select(vec!["k", "l", "m"]).prop_map(str::to_owned);
+    let metadata = btree_map(key, any_title(), 0..3);
+
+    let fields = (any_title(), any_title(), metadata);
+    fields.prop_map(|(title, description, metadata)| create(title, description, Vec::from_iter(metadata)))
+}
+
+/// Generates a few changes of the tasks in `slots`, to any status.
+pub(super) fn any_changes(slots: Range<Slot>) -> impl Strategy<Value = Vec<(Slot, State)>> {
+    vec((slots, select(&STATES)), 1..5)
+}
+
+/// Generates a `list` step, with or without a filter.
+pub(super) fn any_list() -> impl Strategy<Value = Step> {
+    proptest::option::of(select(&STATES)).prop_map(list)
+}
+
+/// Generates a script that creates a number of tasks in the range `tasks`, and then has a number of
+/// `step`s in the range `steps`.
+pub(super) fn after_creating(
+    tasks: Range<usize>,
+    step: impl Strategy<Value = Step>,
+    steps: Range<usize>,
+) -> impl Strategy<Value = Vec<Step>> {
+    let parts = (vec(any_create(), tasks), vec(step, steps));
+    parts.prop_map(|(creations, later_steps)| [creations, later_steps].concat())
+}

@@ -1,0 +1,299 @@
+//! Checks of `WatchTask`.
+
+use std::collections::BTreeMap;
+
+use ex08_protocol::State::{Completed, Failed, InProgress, Pending};
+use ex08_protocol::{Code, Events, Response, Script, Slot, State, Step, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink, with_suffix};
+use proptest::{collection::vec, prelude::*, sample::select};
+
+use crate::judge::generators::{after_creating, task, titles};
+use crate::judge::model::keeps_tasks;
+use crate::judge::{PAST_U8, T0, T1, UNKNOWN_TASK, W0, W1};
+
+/// More changes than the HTTP/2 window and a channel of 10,000 hold together.
+const LONG_LAG: u16 = 13_000;
+/// The number of watchers in a generated history.
+const WATCHERS: u8 = 4;
+
+/// R5: a watch delivers every change of status in order, or ends with an error, however many
+/// watchers there are and however far it lags.
+pub fn watch_skips_no_change(property: &mut PropertyRunner<Script>) -> Verdict {
+    let only_the_last_change_is_kept = watched_changes(1, 2);
+    let watchers_share_the_events = watched_changes(3, 9);
+    let number_of_watchers_is_limited = watched_changes(40, 2);
+    let small_buffer_overflows = watched_changes(1, PAST_U8);
+    let of_one_task = [
+        only_the_last_change_is_kept,
+        watchers_share_the_events,
+        number_of_watchers_is_limited,
+        small_buffer_overflows,
+    ];
+
+    let imported_task_has_no_channel = vec![
+        import(titles(1)),
+        task("a"),
+        watch(W0, T0),
+        watch(W1, T1),
+        update_at_once(vec![(T0, InProgress), (T1, InProgress), (T0, Failed), (T1, Pending)]),
+        events(W0, 2),
+        events(W1, 2),
+    ];
+    let reopened_task_has_no_channel = vec![
+        task("a"),
+        watch(W0, T0),
+        unwatch(W0),
+        update_at_once(vec![(T0, Completed), (T0, Pending)]),
+        watch(W1, T0),
+        update_at_once(vec![(T0, InProgress), (T0, Pending)]),
+        events(W1, 2),
+    ];
+    let unusual_tasks = [imported_task_has_no_channel, reopened_task_has_no_channel];
+
+    property
+        .every(shrink::if_short(of_one_task), skips_no_change)
+        .and_then(|| property.every_unless_panic(unusual_tasks, skips_no_change))
+        .and_then(|| check_generated_watches(property))
+        .and_then(|| property.burst(&[lag(LONG_LAG)], skips_no_change))
+}
+
+/// Returns a script in which `watchers` watch a task during a number of `changes`. One more watcher
+/// leaves before the changes.
+fn watched_changes(watchers: u8, changes: u16) -> Vec<Step> {
+    let leaving_watcher = watchers;
+    let alternating = [(T0, InProgress), (T0, Pending)].into_iter().cycle();
+
+    let mut script = vec![task("a")];
+    script.extend((0..=leaving_watcher).map(|watcher| watch(watcher, T0)));
+    script.push(unwatch(leaving_watcher));
+    script.push(update_at_once(alternating.take(changes.into()).collect()));
+    script.extend((0..watchers).map(|watcher| events(watcher, changes)));
+    script
+}
+
+/// Helper: checks histories in which watchers of two tasks come and go, while the tasks change and
+/// time passes. At the end both tasks finish, and every watch is read.
+fn check_generated_watches(property: &mut PropertyRunner<Script>) -> Verdict {
+    let state = prop_oneof![4 => select(vec![Pending, InProgress]), 1 => select(vec![Completed, Failed])];
+    let changes = vec((T0..=T1, state), 1..4);
+    let step = prop_oneof![
+        4 => (0..WATCHERS, T0..=T1).prop_map(|(watcher, slot)| watch(watcher, slot)),
+        1 => (0..WATCHERS).prop_map(unwatch),
+        2 => changes.clone().prop_map(update),
+        1 => changes.prop_map(update_at_once),
+        2 => Just(idle()),
+    ];
+    let histories = after_creating(2..3, step, 6..12);
+
+    let mut ending = vec![update_at_once(vec![(T0, Completed), (T1, Failed)])];
+    ending.extend((0..WATCHERS).map(events_until_final));
+    ending.extend([get(T0), get(T1)]);
+
+    // A panic on a call for a finished task, or for a watcher that has left, loses no change.
+    let unusual_calls = [
+        task("a"),
+        watch(W0, T0),
+        unwatch(W0),
+        update_at_once(vec![(T0, Completed), (T0, Completed)]),
+        watch(W1, T0),
+        update_at_once(vec![(T0, Pending)]),
+    ];
+    property.tolerating_panics(&[unusual_calls], |property| {
+        property.cases(8).forall(with_suffix(histories, &ending), |case| {
+            skips_no_change(case)?;
+            keeps_tasks(case)
+        })
+    })
+}
+
+/// An open watch.
+struct Watch<'a> {
+    slot: Slot,
+    /// The status in the first event, and then the status of each acknowledged change.
+    statuses: Vec<&'a str>,
+}
+
+/// Requires that each watcher reads the statuses of its task in order, up to an error. Nothing is
+/// required after an update that was not fully answered.
+fn skips_no_change(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let mut watches: BTreeMap<u8, Watch<'_>> = BTreeMap::new();
+
+    for (at, step, response) in case.steps() {
+        match (step, response) {
+            (&Step::watch { watcher, slot }, Response::watch(Ok(first))) => {
+                let statuses = vec![first.status.as_str()];
+                watches.insert(watcher, Watch { slot, statuses });
+            }
+            (Step::unwatch { watcher }, _) => {
+                watches.remove(watcher);
+            }
+            (Step::update { changes } | Step::update_at_once { changes }, _) => {
+                if answered_changes(response) != changes.len() {
+                    return Ok(());
+                }
+                for watch in watches.values_mut() {
+                    watch.expect(changes);
+                }
+            }
+            (
+                Step::events { watcher, .. } | Step::events_until_final { watcher },
+                Response::events(events) | Response::events_until_final(events),
+            ) => {
+                if let Some(watch) = watches.remove(watcher) {
+                    watch.check_events(at, events)?;
+                }
+            }
+            (Step::lag { count }, Response::lag(Some((read, end)))) => {
+                let expected = format!("all {count} changes of status, or an error");
+                let actual = format!("{read} changes, then {end:?}");
+                ensure!(read == count || end.is_error(), Violation::new(at, expected, actual));
+            }
+            _ => {}
+        }
+    }
+    Ok(())
+}
+
+/// Returns the number of events in the response to an update.
+fn answered_changes(response: &Response) -> usize {
+    match response {
+        Response::update(events) => events.tasks.len(),
+        Response::update_at_once(Ok(count)) => *count,
+        _ => 0,
+    }
+}
+
+impl Watch<'_> {
+    /// Records those of the `changes` that the watcher must receive.
+    fn expect(&mut self, changes: &[(Slot, State)]) {
+        for &(slot, state) in changes {
+            if slot == self.slot {
+                self.statuses.push(state.name());
+            }
+        }
+    }
+
+    /// Requires that `events` has all the expected statuses, or the first ones if the stream failed
+    /// or was not read further. Events about other tasks are ignored.
+    fn check_events(&self, at: usize, events: &Events) -> Result<(), Violation> {
+        let mut read = vec![self.statuses[0]];
+        for task in &events.tasks {
+            let is_watched = task.task.is_none_or(|number| number == usize::from(self.slot));
+            if is_watched {
+                read.push(&task.status);
+            }
+        }
+
+        let read = distinct_until_final(&read);
+        let expected = distinct_until_final(&self.statuses);
+        let is_cut = events.end.is_error() || events.end == Code::StillOpen;
+        if read == expected || (is_cut && expected.starts_with(&read)) {
+            return Ok(());
+        }
+
+        let expected = format!("{}, or an error", describe_changes(&expected));
+        let actual = format!("{}, then {:?}", describe_changes(&read), events.end);
+        Err(Violation::new(at, expected, actual))
+    }
+}
+
+/// Returns `statuses` up to the first final one, without immediate repetitions.
+fn distinct_until_final<'a>(statuses: &[&'a str]) -> Vec<&'a str> {
+    let mut kept = Vec::new();
+    for &status in statuses {
+        kept.push(status);
+        if status == Completed.name() || status == Failed.name() {
+            break;
+        }
+    }
+    kept.dedup();
+    kept
+}
+
+/// Describes the statuses that follow the first of `statuses`. A long list is only counted.
+fn describe_changes(statuses: &[&str]) -> String {
+    const LONGEST_SHOWN: usize = 8;
+
+    let changes = &statuses[1..];
+    if changes.len() > LONGEST_SHOWN {
+        return format!("{} changes of status", changes.len());
+    }
+    format!("the changes {changes:?}")
+}
+
+/// R5: `WatchTask` streams the current state and each change in order, and ends after `COMPLETED`
+/// or `FAILED`.
+pub fn a_watch_sees_every_change_and_ends(property: &mut PropertyRunner<Script>) -> Verdict {
+    let running_states = vec(select(vec![Pending, InProgress]), 1..10);
+    let final_state = select(vec![None, Some(Completed), Some(Failed)]);
+    let step = (T0..6, running_states, final_state).prop_map(|(slot, mut changes, final_state)| {
+        changes.extend(final_state);
+        follow(slot, changes)
+    });
+
+    let watch_outlives_its_task = [Completed, Failed].map(|last| {
+        vec![
+            task("a"),
+            follow(T0, vec![Pending, last, InProgress]),
+            follow(T0, vec![InProgress, last]),
+            follow(T0, vec![Pending]),
+            follow(UNKNOWN_TASK, vec![last]),
+        ]
+    });
+
+    property
+        .cases(4)
+        .forall(after_creating(1..5, step, 1..6), matches_reference)
+        .and_then(|| property.every(shrink::if_short(watch_outlives_its_task), matches_reference))
+        .and_then(|| property.every(shrink::never([watchers_disturb_each_other()]), matches_reference))
+        .and_then(|| property.every(shrink::never([lagging_watch_drops_repeats()]), has_no_gap))
+}
+
+/// Returns a script with many watchers of one task, of which one leaves, and a watcher of another.
+fn watchers_disturb_each_other() -> Vec<Step> {
+    const LAST_WATCHER: u8 = 17;
+    const OTHER_WATCHER: u8 = 20;
+
+    let mut script = vec![task("a"), task("b"), watch(OTHER_WATCHER, T1)];
+    script.extend((W0..=LAST_WATCHER).map(|watcher| watch(watcher, T0)));
+    script.push(unwatch(W1));
+    script.push(update(vec![
+        (T0, InProgress),
+        (T0, Pending),
+        (T0, Failed),
+        (T1, Completed),
+    ]));
+
+    for watcher in [W0, W1 + 1, LAST_WATCHER, OTHER_WATCHER] {
+        script.push(events(watcher, 3));
+    }
+    script
+}
+
+/// Returns a script in which a watch is read only after many changes, some of them to the same
+/// status.
+fn lagging_watch_drops_repeats() -> Vec<Step> {
+    let pattern = [(T0, Pending), (T0, InProgress), (T0, InProgress)];
+    let mut changes: Vec<_> = pattern.into_iter().cycle().take(PAST_U8.into()).collect();
+    changes.push((T0, Completed));
+
+    vec![
+        task("a"),
+        watch(W0, T0),
+        update_at_once(changes),
+        events(W0, PAST_U8 + 1),
+    ]
+}
+
+/// Requires the reference's responses, except that the last step may read only the first of the
+/// reference's events and then an error status.
+fn has_no_gap(case: &Case<'_, Script>) -> Result<(), Violation> {
+    if let Some((_, _, Response::events(actual))) = case.steps().next_back()
+        && let Some(Response::events(expected)) = case.expected().last()
+        && actual.end.is_error()
+        && expected.tasks.starts_with(&actual.tasks)
+    {
+        return Ok(());
+    }
+    matches_reference(case)
+}
