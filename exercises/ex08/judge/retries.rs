@@ -3,7 +3,8 @@
 use ex08_protocol::Code::{DeadlineExceeded, NoResponse, NotFound, ResourceExhausted, Unavailable};
 use ex08_protocol::{CODES, Code, Outcome, Policy, Response, Script, Step, steps::*};
 use judge::{Progress, PropertyRunner, Verdict, shrink};
-use proptest::{collection::vec, prelude::*, sample::select, sample::subsequence};
+use proptest::sample::{Index, select, subsequence};
+use proptest::{collection::vec, prelude::*};
 
 use crate::judge::attempts::{ENDLESS, gives_up, has_the_right_outcome, stops_at_a_final_result};
 use crate::judge::each_alone;
@@ -56,11 +57,20 @@ pub(super) fn failing_calls() -> impl Strategy<Value = Vec<Step>> {
 /// run out of retries.
 fn calls_with_a_final_result() -> impl Strategy<Value = Vec<Step>> {
     let common_codes = vec![Unavailable, DeadlineExceeded, ResourceExhausted, NotFound];
-    let failure = prop_oneof![6 => select(common_codes.clone()), 2 => Just(NoResponse), 1 => select(error_codes())];
+    let retryable_codes = subsequence(common_codes.clone(), 1..=3);
+    let retried_failures = vec(any::<Index>(), 0..4);
+    let last_failure = prop_oneof![3 => Just(NoResponse), 3 => select(common_codes), 1 => select(error_codes())];
     let spare_retries = 0..3_u32;
 
-    let parts = (subsequence(common_codes, 1..=4), vec(failure, 1..5), spare_retries);
-    parts.prop_map(|(retryable_codes, failures, spare_retries)| {
+    let parts = (retryable_codes, retried_failures, last_failure, spare_retries);
+    parts.prop_map(|(retryable_codes, retried_failures, last_failure, spare_retries)| {
+        let mut failures = Vec::new();
+        for index in retried_failures {
+            failures.push(*index.get(&retryable_codes));
+        }
+        // If this failure is retryable too, a success follows.
+        failures.push(last_failure);
+
         let max_retries = failures.len() as u32 + spare_retries;
         vec![retry(policy(max_retries, &retryable_codes), INSTANT, failures)]
     })
@@ -149,7 +159,7 @@ pub fn only_retryable_codes_are_retried(property: &mut PropertyRunner<Script>) -
         .every(each_alone(calls), stops_at_a_final_result)
         .and_then(|| {
             property
-                .cases(24)
+                .cases(40)
                 .forall(calls_with_a_final_result(), stops_at_a_final_result)
         })
         .and_then(|| property.every(shrink::never(limit_is_ignored), gives_up))

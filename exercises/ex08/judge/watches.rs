@@ -81,12 +81,15 @@ fn check_generated_watches(property: &mut PropertyRunner<Script>) -> Verdict {
         1 => (0..WATCHERS).prop_map(unwatch),
         2 => changes.clone().prop_map(update),
         1 => changes.prop_map(update_at_once),
-        2 => Just(idle()),
+        1 => Just(idle()),
     ];
     let histories = after_creating(2..3, step, 6..12);
 
-    let mut ending = vec![update_at_once(vec![(T0, Completed), (T1, Failed)])];
-    ending.extend((0..WATCHERS).map(events_until_final));
+    // At least one watch is open while the last idle time passes.
+    let last_watcher = WATCHERS;
+    let mut ending = vec![watch(last_watcher, T1), idle()];
+    ending.push(update_at_once(vec![(T0, Completed), (T1, Failed)]));
+    ending.extend((0..=last_watcher).map(events_until_final));
     ending.extend([get(T0), get(T1)]);
 
     // A panic on a call for a finished task, or for a watcher that has left, loses no change.
