@@ -1,6 +1,7 @@
 //! The first thing to fix in an exercise, as the summary and watch mode show it.
 
 use moulinette_model::locale::tr;
+use moulinette_model::run_results::Counterexample;
 use moulinette_model::verdict::{MISPLACED_ENTRY, UNPLACED_FILE, Verdict};
 use moulinette_score::scorecard::{ExerciseScore, Scorecard};
 
@@ -11,11 +12,9 @@ use crate::{escape, lints, values, view};
 
 /// The most lines that are shown of a finding or a compiler error.
 const MAX_CODE_LINES: usize = 6;
-/// The most calls that a counterexample may have to be shown in the summary.
-const MAX_CALLS: usize = 7;
 /// The most lines that the calls of a counterexample may take in the summary, once they are
 /// wrapped.
-const MAX_CALL_LINES: usize = 10;
+const MAX_CALL_LINES: usize = 14;
 /// The most further lines that are shown of a message that has several.
 const MAX_FURTHER_LINES: usize = 5;
 /// The most lines of the terminal that one row of a reason may take, unless the row has a value.
@@ -167,24 +166,40 @@ fn write_failure(
     write_excerpts(page, failure);
     lints::write(page, 2, &check.findings, MAX_LINT_FINDINGS);
 
-    let Some(example) = &check.counterexample else {
-        return;
-    };
-    // A single call is already in the message, and a long script would take too much room. A race
-    // always gets its calls, because they show how its threads were started.
+    if let Some(example) = &check.counterexample {
+        let is_race = check.reason.as_ref().is_some_and(|it| !it.turns.is_empty());
+        write_calls(page, example, is_race);
+    }
+}
+
+/// Writes the last calls of `example` that fit the summary. A race gets all its calls, because they
+/// show how its threads were started.
+fn write_calls(page: &mut Page, example: &Counterexample, is_race: bool) {
+    let steps = &example.steps;
     let columns = page.width - WRAPPED_INDENT;
-    let call_lines: usize = example
-        .steps
-        .iter()
-        .map(|step| step.call.chars().count().div_ceil(columns))
-        .sum();
-    let has_few_calls = (2..=MAX_CALLS).contains(&example.steps.len());
-    let is_short_script = has_few_calls && call_lines <= MAX_CALL_LINES;
-    let is_race = check.reason.as_ref().is_some_and(|it| !it.turns.is_empty());
-    if is_short_script || is_race {
-        for step in &example.steps {
-            page.text(4, PLAIN, &step.call);
+
+    let mut shown = 0;
+    let mut lines = 0;
+    for step in steps.iter().rev() {
+        lines += step.call.chars().count().div_ceil(columns);
+        if lines > MAX_CALL_LINES && !is_race {
+            break;
         }
+        shown += 1;
+    }
+
+    // A single call is already in the message.
+    if shown < 2 && !is_race {
+        return;
+    }
+
+    let omitted = steps.len() - shown;
+    if omitted > 0 {
+        let remark = tr!("lines-omitted", count = omitted);
+        page.text(4, DIM, &format!("// {remark}"));
+    }
+    for step in &steps[omitted..] {
+        page.text(4, PLAIN, &step.call);
     }
 }
 

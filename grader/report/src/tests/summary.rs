@@ -271,3 +271,19 @@ fn the_heading_explains_points_lost_without_a_failure() {
         "{text}"
     );
 }
+
+#[test]
+fn the_summary_shows_the_end_of_a_long_trace() {
+    let mut card = student();
+    for check in &mut card.exercises[0].checks {
+        if let Some(example) = &mut check.counterexample {
+            let earlier = example.steps[0].clone();
+            example.steps.splice(0..0, vec![earlier; 30]);
+        }
+    }
+
+    let summary = render(&card, Format::Terminal);
+
+    assert!(summary.contains("    // 18 lines omitted\n"), "{summary}");
+    assert!(summary.contains("    c0.known_nodes()\n"), "{summary}");
+}
