@@ -115,7 +115,7 @@ fn a_starter_gets_a_short_summary_and_explain_has_the_rest() {
     .expect(0)
     .stdout;
     assert!(
-        ["R2: ", "Hint: ", "Lamport clock rules (5.4.4.i)"]
+        ["R2: ", "Hint: ", "Vector clock rules (5.4.4.l)"]
             .iter()
             .all(|text| details.contains(text)),
         "{details}"
