@@ -42,6 +42,15 @@ fn switch(points: &[&str]) -> impl Strategy<Value = Step> + use<> {
     select(switches)
 }
 
+/// Generates histories of a database whose registry already has some points, enabled or not.
+fn histories_after_settings() -> impl Strategy<Value = Vec<Step>> {
+    let setting = (one_of(&[WRITE, WRITE, READ, OWN_POINT]), any::<bool>());
+    let setting = setting.prop_map(|(name, enabled)| cfg(name, enabled));
+    let step = prop_oneof![6 => access(), 1 => switch(&[WRITE, READ])];
+
+    (vec(setting, 1..4), vec(step, 3..8)).prop_map(|(settings, steps)| [settings, vec![new_database()], steps].concat())
+}
+
 /// Checks `is_correct` on reads and writes, including similar keys and unusual values.
 fn check_values(property: &mut PropertyRunner<Script>, is_correct: Property) -> Verdict {
     let past_16_bits = "x".repeat(66_000);
@@ -142,6 +151,11 @@ pub fn failed_writes_never_change_what_reads_return(property: &mut PropertyRunne
             .and_then(|| check_point(property, WRITE, follows_successful_writes))
             .and_then(|| check_point(property, READ, follows_successful_writes))
             .and_then(|| property.cases(48).forall(vec(step, 6..20), follows_successful_writes))
+            .and_then(|| {
+                property
+                    .cases(64)
+                    .forall(histories_after_settings(), follows_successful_writes)
+            })
     });
 
     require_storage(property, verdict)

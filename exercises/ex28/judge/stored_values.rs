@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use ex28_protocol::{Response, Script, Step};
 use judge::{Case, Violation, ensure};
 
-use crate::judge::WRITE;
+use crate::judge::{READ, WRITE};
 
 /// A model of a database, which follows the results that a script has seen.
 #[derive(Default)]
@@ -16,13 +16,24 @@ struct Database<'c> {
     failed_writes: BTreeSet<(&'c str, &'c str)>,
     is_write_point_enabled: bool,
     is_read_point_enabled: bool,
+    /// The setting of each point in the registry that the next database will own.
+    next_registry: BTreeMap<&'c str, bool>,
 }
 
 impl<'c> Database<'c> {
     /// Records the effect of a step that has given this response.
     fn apply(&mut self, step: &'c Step, response: &Response) {
         match (step, response) {
-            (Step::new_database {}, _) => *self = Self::default(),
+            (Step::cfg { name, enabled }, _) => {
+                self.next_registry.insert(name, *enabled);
+            }
+            (Step::new_database {}, _) => {
+                *self = Self {
+                    is_write_point_enabled: self.next_registry.get(WRITE) == Some(&true),
+                    is_read_point_enabled: self.next_registry.get(READ) == Some(&true),
+                    ..Self::default()
+                };
+            }
             (Step::enable_fail { name }, _) => self.switch(name, true),
             (Step::disable_fail { name }, _) => self.switch(name, false),
             (Step::write { key, value }, Response::write(Ok(()))) => {
