@@ -108,11 +108,17 @@ impl Model {
         self.members.contains(&node) && !self.dead.contains(&node) && !self.doomed.contains(&node)
     }
 
+    /// Returns the 20 nodes, live or dead, that are closest to `target`.
+    pub fn closest(&self, target: &Id) -> Vec<u16> {
+        let mut closest = ranked(0..self.size.unwrap_or(0), target);
+        closest.truncate(K);
+        closest
+    }
+
     /// Returns the nodes that a lookup by `caller` must find: the live others among the 20 closest
     /// to `target`. Responses may list `caller` and dead nodes in place of farther nodes.
     pub fn must_find(&self, caller: u16, target: &Id) -> Vec<Id> {
-        let mut closest = ranked(0..self.size.unwrap_or(0), target);
-        closest.truncate(K);
+        let mut closest = self.closest(target);
         closest.retain(|&node| node != caller && self.is_live(node));
         closest.into_iter().map(node_id).collect()
     }

@@ -1,6 +1,6 @@
 //! The nodes on which `put` stores a value (R11).
 
-use ex14_protocol::{Id, K, Response, Script, Step, steps::*};
+use ex14_protocol::{Id, K, Message, Response, Script, Step, node_id, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure, shrink};
 use proptest::{collection::vec, option, prelude::*, sample::select};
 use std::collections::BTreeMap;
@@ -8,6 +8,8 @@ use std::collections::BTreeMap;
 use crate::judge::metric::fixed_key;
 use crate::judge::network::{FARTHEST, Model, SIZE, any_key, ranked};
 use crate::judge::reads::{MARKED_VALUE, finds_the_marked_value};
+
+const LOCAL_COPY_RULE: &str = "R11: `put` stores the value on the local node if that node is among the 20 closest.";
 
 /// R11, R14: `put` stores the value on the 20 nodes closest to the key.
 pub fn put_stores_the_value_on_the_closest_nodes(property: &mut PropertyRunner<Script>) -> Verdict {
@@ -35,7 +37,10 @@ pub fn put_stores_the_value_on_the_closest_nodes(property: &mut PropertyRunner<S
 
     property
         .cases(8)
-        .forall(puts_with_failures(), stores_on_the_closest)
+        .forall(puts_with_failures(), |case| {
+            stores_on_the_closest(case)?;
+            close_writer_has_the_value(case)
+        })
         .and_then(|| property.every(shrink::if_short(fixed), stores_on_the_closest))
 }
 
@@ -50,15 +55,63 @@ fn puts_with_failures() -> impl Strategy<Value = Vec<Step>> {
     (any_key(SIZE), writer_rank(), later_puts).prop_map(|(key, first_writer_rank, later_puts)| {
         let nodes = ranked(0..SIZE, &key);
 
-        let mut script = vec![network(SIZE), put(nodes[first_writer_rank], key, vec![0])];
+        let mut script = vec![network(SIZE)];
+        script.extend(put_and_ask_the_writer(&nodes, first_writer_rank, key, 0));
         for (value, (failure, writer_rank)) in (1..).zip(later_puts) {
             if let Some((fail, victim_rank)) = failure {
                 script.push(fail(nodes[victim_rank]));
             }
-            script.push(put(nodes[writer_rank], key, vec![value]));
+            script.extend(put_and_ask_the_writer(&nodes, writer_rank, key, value));
         }
         script
     })
+}
+
+/// Returns a `put` by the node at `writer_rank` of `nodes`, and a `FindValue` from a far node to the
+/// writer. A `get` would hide a missing local copy by finding the value on another node.
+fn put_and_ask_the_writer(nodes: &[u16], writer_rank: usize, key: Id, value: u8) -> [Step; 2] {
+    let writer = nodes[writer_rank];
+    let asker_rank = if writer_rank == FARTHEST {
+        FARTHEST - 1
+    } else {
+        FARTHEST
+    };
+
+    [
+        put(writer, key, vec![value]),
+        handle(writer, node_id(nodes[asker_rank]), Message::FindValue(key)),
+    ]
+}
+
+/// Checks that a writer among the 20 closest nodes answers `FindValue` with the value of its
+/// successful `put`, as long as no other `put` has followed.
+fn close_writer_has_the_value(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let mut network = Model::default();
+    let mut required_copy = None;
+    for (at, step, response) in case.steps() {
+        network.apply(step, response);
+
+        match (step, response) {
+            (Step::put { node, key, value }, Response::put(result)) => {
+                let must_keep = result.is_ok() && network.is_live(*node) && network.closest(key).contains(node);
+                required_copy = must_keep.then_some((node, key, value));
+            }
+            (Step::handle { node, message, .. }, Response::handle(actual)) => {
+                if let Some((writer, key, value)) = required_copy
+                    && node == writer
+                    && *message == Message::FindValue(*key)
+                {
+                    let expected = Some(Message::ValueFound(value.clone()));
+                    ensure!(
+                        *actual == expected,
+                        Violation::wrong_value(at, expected, actual).rule(LOCAL_COPY_RULE)
+                    );
+                }
+            }
+            _ => {}
+        }
+    }
+    Ok(())
 }
 
 /// Checks that `put` succeeds before any failure, and that after a success each of the closest live
