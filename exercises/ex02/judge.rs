@@ -24,6 +24,7 @@ mod election;
 mod election_rules;
 mod follower;
 mod generators;
+mod inspected_calls;
 mod inspection;
 mod leader;
 mod lifetimes;

@@ -20,12 +20,12 @@ mod protocol {
     pub mod messages;
 }
 
-pub use protocol::calls::{Call, Observation, Reply, Slot};
+pub use protocol::calls::{Call, Observation, Reply};
 pub use protocol::cluster::{
     Effects, LogChange, NodeIndex, NodeSet, NodeState, NodeUpdate, Proposal, Reported, Role, Vote, members, node_name,
 };
 pub use protocol::config::{Config, Size, Timers};
-pub use protocol::history::{HISTORIES, History, Part, TERMS};
+pub use protocol::history::{HISTORIES, History, Part, Slot, TERMS};
 use protocol::lines;
 pub use protocol::messages::{
     AppendRequest, AppendResponse, AppendSent, Entries, Entry, Hint, Peer, Position, VoteResponse, VoteSent,

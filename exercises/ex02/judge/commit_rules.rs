@@ -5,7 +5,8 @@ use ex02_protocol::{Entries, Role, Script, Step, steps::committed};
 use judge::{PropertyRunner, Verdict, Violation};
 
 use crate::judge::NODE;
-use crate::judge::inspection::{backlogs, check_rule, check_rule_in_bursts, inspected, inspected_scenario};
+use crate::judge::inspected_calls::inspected;
+use crate::judge::inspection::{backlogs, check_rule, check_rule_in_bursts, inspected_scenario};
 use crate::judge::model::{Event, Model, enforce};
 use crate::judge::scenarios::{SMALL_SETUP, observe, replication};
 

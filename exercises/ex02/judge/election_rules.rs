@@ -4,7 +4,8 @@
 use ex02_protocol::{Call, Entry, Position, Reply, Role, Script};
 use judge::{PropertyRunner, Verdict, Violation};
 
-use crate::judge::inspection::{check_rule, inspected, inspected_scenario};
+use crate::judge::inspected_calls::inspected;
+use crate::judge::inspection::{check_rule, inspected_scenario};
 use crate::judge::model::{Event, Model};
 use crate::judge::scenarios::elections;
 use crate::judge::{PAST_64, PAST_U8};

@@ -9,7 +9,7 @@ use proptest::{bool::weighted, collection::vec, prelude::*, sample::select};
 
 use crate::judge::COMMAND;
 use crate::judge::generators::{PAST_HISTORY, any_append, any_slot, refused_vote, rejected_append};
-use crate::judge::inspection::inspected;
+use crate::judge::inspected_calls::inspected;
 
 /// The number of terms from one round to the next. It is more than [`TERMS`].
 const TERMS_PER_ROUND: u64 = 10;

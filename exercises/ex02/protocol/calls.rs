@@ -4,10 +4,7 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-use crate::{AppendRequest, AppendSent, Entries, Entry, History, Part, Peer, Position, Role, VoteSent};
-
-/// Identifies a single node, and selects its [`History`].
-pub type Slot = u8;
+use crate::{AppendRequest, AppendSent, Entries, Entry, History, Part, Peer, Position, Role, Slot, VoteSent};
 
 /// A call that may change a node.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -3,7 +3,10 @@
 use runner::raft::Execution;
 use serde::{Deserialize, Serialize};
 
-use crate::{AppendRequest, Entry, Position, Slot};
+use crate::{AppendRequest, Entry, Position};
+
+/// Identifies a single node, and selects its [`History`].
+pub type Slot = u8;
 
 /// The number of histories. Slots that differ by this number have the same history.
 pub const HISTORIES: u8 = 8;
