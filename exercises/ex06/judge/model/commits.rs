@@ -5,15 +5,8 @@ use std::ops::RangeInclusive;
 
 use ex06_protocol::{Client, Commit, Record, Slot, offset_entries};
 
-use super::group::Group;
+use super::group::{Group, LastCommit};
 use super::{Model, Rule};
-
-/// A group's last commit in one partition, with the offset that the call named.
-#[derive(Clone, Copy)]
-pub(super) enum LastCommit {
-    Acknowledged(u64),
-    Committed(u64),
-}
 
 impl LastCommit {
     /// Returns the offsets that `get_committed_offsets` may show after this commit.

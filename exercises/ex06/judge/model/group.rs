@@ -4,7 +4,6 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use ex06_protocol::{Place, Semantics, Slot};
 
-use super::commits::LastCommit;
 use super::is_in_topic;
 use super::state::State;
 
@@ -34,6 +33,13 @@ impl Member {
     pub fn may_read(&self, topic: &str) -> bool {
         self.topics.contains(topic) || self.deleted_topics.contains(topic)
     }
+}
+
+/// A group's last commit in one partition, with the offset that the call named.
+#[derive(Clone, Copy)]
+pub(super) enum LastCommit {
+    Acknowledged(u64),
+    Committed(u64),
 }
 
 #[derive(Default)]

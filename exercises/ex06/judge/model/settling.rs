@@ -9,8 +9,7 @@ use std::collections::BTreeMap;
 use ex06_protocol::{Response, Slot, Step};
 
 use super::Model;
-use super::commits::LastCommit;
-use super::group::{Group, Held};
+use super::group::{Group, Held, LastCommit};
 
 impl Model {
     /// Applies a step that acknowledges, rejects or commits.
