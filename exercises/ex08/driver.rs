@@ -5,6 +5,7 @@
 
 mod auth;
 mod balancing;
+mod events;
 mod extras;
 mod health;
 mod interceptors;
@@ -325,7 +326,7 @@ impl Services for Driver {
         let Some(events) = self.watches.get_mut(&watcher) else {
             return self.view_events(Vec::new(), Code::NoResponse);
         };
-        let (tasks, end) = self.runtime.block_on(watches::read(events, count));
+        let (tasks, end) = self.runtime.block_on(events::read(events, count));
         self.view_events(tasks, end)
     }
 
@@ -333,7 +334,7 @@ impl Services for Driver {
         let Some(events) = self.watches.get_mut(&watcher) else {
             return self.view_events(Vec::new(), Code::NoResponse);
         };
-        let (tasks, end) = self.runtime.block_on(watches::read_until_final(events));
+        let (tasks, end) = self.runtime.block_on(events::read_until_final(events));
         self.view_events(tasks, end)
     }
 
@@ -477,5 +478,15 @@ impl Services for Driver {
 
     fn bind_used_address(&mut self) -> String {
         self.runtime.block_on(limits::bind_used_address())
+    }
+}
+
+/// Returns the number of a status on the wire.
+fn status_number(state: State) -> i32 {
+    match state {
+        State::Pending => 0,
+        State::InProgress => 1,
+        State::Completed => 2,
+        State::Failed => 3,
     }
 }

@@ -1,7 +1,7 @@
 //! Calls through a chain of interceptors that record what they see.
 
-use super::tasks::{call, create_any, list, status_number};
-use super::{client, code, config, lock, start};
+use super::tasks::{call, create_any, list};
+use super::{client, code, config, lock, start, status_number};
 use ex08::{GrpcServerBuilder, Interceptor};
 use ex08_protocol::{ChainCall, Code, Method, Rejection, State};
 use runner::trace;

@@ -1,7 +1,7 @@
 //! Server limits and shutdown.
 
+use super::events::next_task;
 use super::tasks::{create_any, titled, update_message};
-use super::watches::next_task;
 use super::{Client, await_response, build, client, code, config, skip_time, start, wait_for};
 use ex08::proto::{TaskEvent, TaskUpdate};
 use ex08::{GrpcServerBuilder, ServerError};

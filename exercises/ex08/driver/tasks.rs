@@ -1,7 +1,7 @@
 //! Calls of the task service that create, read and change tasks.
 
-use super::watches::{next_task, read};
-use super::{Client, UNKNOWN_ID, await_response};
+use super::events::{next_task, read};
+use super::{Client, UNKNOWN_ID, await_response, status_number};
 use ex08::proto::{
     CreateTaskRequest, GetTaskRequest, ImportSummary, ListTasksRequest, Task, TaskEvent, TaskUpdate, WatchTaskRequest,
 };
@@ -10,16 +10,6 @@ use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::metadata::MetadataMap;
 use tonic::{Response, Streaming};
-
-/// Returns the number of a status on the wire.
-pub(super) fn status_number(state: State) -> i32 {
-    match state {
-        State::Pending => 0,
-        State::InProgress => 1,
-        State::Completed => 2,
-        State::Failed => 3,
-    }
-}
 
 /// Returns a request for a task that has only a title.
 pub(super) fn titled(title: String) -> CreateTaskRequest {

@@ -1,21 +1,11 @@
-//! Watches of tasks, and the reading of their events.
+//! Watches of tasks.
 
-use super::tasks::{create, status_number, titled, update_at_once, update_message};
-use super::{Client, await_response};
+use super::events::next_task;
+use super::tasks::{create, titled, update_at_once, update_message};
+use super::{Client, await_response, status_number};
 use ex08::proto::{Task, TaskEvent, WatchTaskRequest};
 use ex08_protocol::{Code, State};
 use tonic::Streaming;
-
-/// Returns whether the status of `task` ends a watch.
-fn is_final(task: &Task) -> bool {
-    task.status >= status_number(State::Completed)
-}
-
-/// Returns the task of the next event, or `None` at the end of the stream.
-pub(super) async fn next_task(events: &mut Streaming<TaskEvent>) -> Result<Option<Task>, Code> {
-    let event = await_response(events.message()).await?;
-    Ok(event.map(|event| event.task.unwrap_or_default()))
-}
 
 /// Opens a watch. Returns the task of its first event, and the stream of the later events.
 pub(super) async fn watch(mut client: Client, id: String) -> Result<(Task, Streaming<TaskEvent>), Code> {
@@ -24,34 +14,6 @@ pub(super) async fn watch(mut client: Client, id: String) -> Result<(Task, Strea
 
     let first = next_task(&mut events).await?.ok_or(Code::WrongResponse)?;
     Ok((first, events))
-}
-
-/// Reads `count` events. After a final status the stream should end, so the reading goes on.
-/// Returns the tasks of the events, and the code that ended the stream or else `StillOpen`.
-pub(super) async fn read(events: &mut Streaming<TaskEvent>, count: u16) -> (Vec<Task>, Code) {
-    let mut tasks = Vec::new();
-    while tasks.len() < usize::from(count) || tasks.last().is_some_and(is_final) {
-        match next_task(events).await {
-            Ok(Some(task)) => tasks.push(task),
-            Ok(None) => return (tasks, Code::Ok),
-            Err(code) => return (tasks, code),
-        }
-    }
-    (tasks, Code::StillOpen)
-}
-
-/// Reads events until one has a final status. Returns their tasks, and the code that ended the
-/// stream or else `StillOpen`.
-pub(super) async fn read_until_final(events: &mut Streaming<TaskEvent>) -> (Vec<Task>, Code) {
-    let mut tasks = Vec::new();
-    while !tasks.last().is_some_and(is_final) {
-        match next_task(events).await {
-            Ok(Some(task)) => tasks.push(task),
-            Ok(None) => return (tasks, Code::Ok),
-            Err(code) => return (tasks, code),
-        }
-    }
-    (tasks, Code::StillOpen)
 }
 
 /// Lets the watch of a new task fall `count` changes behind. Returns the number of changes that the
