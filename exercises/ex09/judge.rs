@@ -39,6 +39,7 @@ mod safe_services;
 mod safe_transactions;
 mod safe_watches;
 mod safety;
+mod service_scripts;
 mod services;
 mod transactions;
 mod versions;

@@ -5,7 +5,7 @@ use judge::{Epilogue, PropertyRunner, Verdict, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 use crate::judge::safety::{refusals, require_progress, safe};
-use crate::judge::services::{NAMES, NAMESPACES, many_services, register_as, service, similar_services};
+use crate::judge::service_scripts::{NAMES, NAMESPACES, many_services, register_as, service, similar_services};
 use crate::judge::{L0, L1, L2, MANY_KEYS, PAUSE_MS, SHORT_MS, check};
 
 pub const RULE: &str = "R11: `discover` returns exactly the live services, at their current addresses.";
