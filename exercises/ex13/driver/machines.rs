@@ -2,14 +2,13 @@
 
 use ex13::{KvStateMachine, MemStorage, NodeInfo};
 use ex13_protocol::{AppliedState, Op, Record, Reply, Slot, applied_id};
-use openraft::storage::RaftStateMachine;
+use openraft::storage::{RaftStateMachine, SnapshotMeta};
 use openraft::{LogId, StoredMembership};
 use runner::collections::VecMap;
 use runner::trace;
 
 use super::entries::{from_openraft_id, to_openraft_entry, voter_sets};
 use super::replies::from_response;
-use super::snapshots::SentSnapshot;
 
 /// The machines of a script, and its snapshots.
 #[derive(Default)]
@@ -28,6 +27,16 @@ pub(super) struct Machine {
     pub(super) last_index: u64,
     /// The index of the last entry in the latest snapshot, or 0.
     pub(super) snapshot_index: u64,
+}
+
+/// A snapshot on its way to another machine.
+pub(super) struct SentSnapshot {
+    pub(super) meta: SnapshotMeta<u64, NodeInfo>,
+    pub(super) bytes: Vec<u8>,
+    /// The machine that the snapshot comes from.
+    pub(super) source: Slot,
+    /// The index of the last entry that the snapshot must cover.
+    pub(super) last_index: u64,
 }
 
 /// Converts the last entry and the membership of a machine or of a snapshot.

@@ -11,18 +11,8 @@ use tokio::io::{AsyncReadExt, AsyncSeekExt, AsyncWriteExt};
 use tokio::time::{sleep, timeout};
 
 use super::entries::to_openraft_entry;
-use super::machines::{Machines, open_machine, to_applied_state};
+use super::machines::{Machines, SentSnapshot, open_machine, to_applied_state};
 use super::{Driver, TIMEOUT};
-
-/// A snapshot on its way to another machine.
-pub(super) struct SentSnapshot {
-    meta: SnapshotMeta<u64, NodeInfo>,
-    bytes: Vec<u8>,
-    /// The machine that the snapshot comes from.
-    source: Slot,
-    /// The index of the last entry that the snapshot must cover.
-    last_index: u64,
-}
 
 /// Returns the last entry and the membership that `snapshot` claims to hold.
 fn claimed_state(snapshot: &Snapshot<TypeConfig>) -> AppliedState {
