@@ -13,6 +13,7 @@ mod generators;
 mod header_cases;
 mod header_safety;
 mod headers;
+mod histogram_steps;
 mod histograms;
 mod histories;
 mod ids;
@@ -25,6 +26,7 @@ mod spans;
 use ex19_protocol::{Response, Script, Step, steps};
 use generators::main_slot;
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
+use runner::Protocol;
 
 judge::main!(crate::driver::Driver);
 
@@ -77,6 +79,17 @@ fn naming(
     holds: impl Fn(&Case<'_, Script>) -> Result<(), Violation>,
 ) -> impl Fn(&Case<'_, Script>) -> Result<(), Violation> {
     move |case| holds(case).map_err(|violation| violation.rule(rule))
+}
+
+/// Returns the property that the last response of a script is `expected`.
+fn ends_with(expected: Response) -> impl Fn(&Case<'_, Script>) -> Result<(), Violation> {
+    move |case| {
+        if let Some((at, _, actual)) = case.steps().next_back() {
+            let violation = Violation::new(at, Script::show(&expected), Script::show(actual));
+            ensure!(*actual == expected, violation);
+        }
+        Ok(())
+    }
 }
 
 /// Runs `check`, whose scripts may end a span twice. A panic on the second `end` loses nothing.

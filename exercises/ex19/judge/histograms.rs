@@ -1,9 +1,7 @@
 //! Checks that histograms keep their values.
 
-use crate::judge::instruments::{
-    HANDLES_ARE_DROPPED, check_unusual_names, instrument, percentile_of_a, record_in_a, similar_histograms_are_merged,
-    values_of_a,
-};
+use crate::judge::histogram_steps::{percentile_of_a, record_in_a, values_of_a};
+use crate::judge::instruments::{HANDLES_ARE_DROPPED, check_unusual_names, instrument, similar_histograms_are_merged};
 use crate::judge::{PAST_2048, compare, compare_unshrunk, keeps_all};
 use ex19_protocol::{Response, Script, Step, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference};

@@ -1,16 +1,15 @@
 //! Checks and scripts that concern both counters and histograms: their names, and races.
 
-use crate::judge::naming;
+use crate::judge::histogram_steps::{HISTOGRAM_RULE, percentile_of_a, record_in_a, values_of_a};
 use crate::judge::percentiles::percentile_loses_no_value;
+use crate::judge::{ends_with, naming};
 use ex19_protocol::{Response, Script, Step, steps::*};
 use judge::generators::related_names;
 use judge::{Case, Epilogue, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
 use proptest::prelude::*;
-use runner::Protocol;
 use runner::schedule::Schedule;
 
 const COUNTER_RULE: &str = "R13: a counter is the sum of everything added under its name.";
-pub const HISTOGRAM_RULE: &str = "R14: a histogram keeps all values recorded under its name.";
 
 /// After each history, all handles are dropped, and each instrument that was read is read again.
 pub const HANDLES_ARE_DROPPED: Epilogue<Step> = Epilogue {
@@ -31,21 +30,6 @@ pub fn add_to_a(value: i64) -> Step {
 /// Reads the counter of [`add_to_a`].
 pub fn count_of_a() -> Step {
     count(0, "a".into())
-}
-
-/// Records in the histogram that fixed scripts and races use.
-pub fn record_in_a(value: f64) -> Step {
-    record(0, "a".into(), value)
-}
-
-/// Reads the histogram of [`record_in_a`].
-pub fn values_of_a() -> Step {
-    values(0, "a".into())
-}
-
-/// Asks for a percentile of the histogram of [`record_in_a`].
-pub fn percentile_of_a(percent: f64) -> Step {
-    percentile(0, "a".into(), percent)
 }
 
 /// Returns names that become equal if they are normalized or cut.
@@ -95,17 +79,6 @@ pub fn instruments_accept_any_name(property: &mut PropertyRunner<Script>) -> Ver
     property
         .every(counters, naming(COUNTER_RULE, matches_reference))
         .and_then(|| property.every(histograms, naming(HISTOGRAM_RULE, matches_reference)))
-}
-
-/// Returns the property that the last response of a script is `expected`.
-pub fn ends_with(expected: Response) -> impl Fn(&Case<'_, Script>) -> Result<(), Violation> {
-    move |case| {
-        if let Some((at, _, actual)) = case.steps().next_back() {
-            let violation = Violation::new(at, Script::show(&expected), Script::show(actual));
-            ensure!(*actual == expected, violation);
-        }
-        Ok(())
-    }
 }
 
 /// R13, R14: two threads that update the same new counter or histogram lose nothing. Nor does a

@@ -1,7 +1,7 @@
 //! Checks of `percentile`, which may follow any usual definition. All scripts use one histogram.
 
-use crate::judge::instruments::{HISTOGRAM_RULE, ends_with, percentile_of_a, record_in_a, values_of_a};
-use crate::judge::{PAST_2048, naming};
+use crate::judge::histogram_steps::{HISTOGRAM_RULE, percentile_of_a, record_in_a, values_of_a};
+use crate::judge::{PAST_2048, ends_with, naming};
 use ex19_protocol::{Response, Script, Step, steps::*};
 use judge::{Case, Progress, PropertyRunner, Verdict, Violation, ensure, shrink, with_suffix};
 use proptest::{collection::vec, prelude::*};
