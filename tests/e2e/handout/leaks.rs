@@ -91,6 +91,11 @@ fn private_lines() -> String {
         "tests/submissions",
     ] {
         for (path, bytes) in course.below(folder) {
+            // The program has the fixed lines of the judge that it generates from a `checks.rs`.
+            if path.ends_with("/judge/checks_rs.rs") {
+                continue;
+            }
+
             let lines = str::from_utf8(bytes)
                 .unwrap_or_default()
                 .lines()
