@@ -60,9 +60,8 @@ fn a_clock_that_jumps_changes_no_verdict() {
     jumping.env("LD_PRELOAD", &library);
     let card = finish(jumping).expect(0).json();
     assert_eq!(mark_and_verdicts(&card), right);
-    assert_eq!(
-        (year(&card) - year(&before)).abs(),
-        10,
-        "the date was another"
-    );
+
+    // The jump leaves out leap days, so around New Year it ends in a neighbouring year.
+    let years = (year(&card) - year(&before)).abs();
+    assert!((9..=11).contains(&years), "the date moved by {years} years");
 }
