@@ -55,6 +55,7 @@ pub fn chosen_value_never_changes(property: &mut PropertyRunner<Script>) -> Verd
 
 /// R11: nothing is chosen unless more than half of the acceptors are up.
 pub fn propose_fails_without_a_majority(property: &mut PropertyRunner<Script>) -> Verdict {
+    // At least half of the acceptors fail. Some scripts report each failure twice.
     let scripts = (1..=7_usize, 1..=2_usize, 0..=3_usize).prop_flat_map(|(total, repetitions, learners)| {
         let lost_majority = failures(total, total.div_ceil(2)..=total);
         lost_majority.prop_map(move |failures| two_proposals(total, learners, vec![failures; repetitions].concat()))
@@ -74,6 +75,7 @@ pub fn propose_fails_without_a_majority(property: &mut PropertyRunner<Script>) -
 pub fn failing_a_stopped_acceptor_changes_nothing(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (1..=5_usize).prop_flat_map(needless_failures);
 
+    // The only acceptor has the ID 0. An index that wraps around would stop that acceptor.
     let unknown_ids = [1, 64, 256, u16::MAX.into()];
     let unknown_id_wraps_around = unknown_ids.map(|id| two_proposals(1, LEARNERS, vec![fail(id)]));
 

@@ -1,7 +1,7 @@
 //! Concurrent clients, while nodes are isolated and reconnected.
 //!
-//! A client asks one node for the leader, and sends its request there once. Only a success says
-//! what happened: an error or silence may hide a write that was carried out, or will be.
+//! A client asks one node for the leader, and sends its request there once. Only a success has a
+//! known outcome: an error or silence may hide a write that was carried out, or will be.
 
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;

@@ -60,6 +60,7 @@ impl Meters {
 
     /// Looks a counter up again, and then reads the counter through its first handle.
     pub(super) fn count(&mut self, meter: u8, name: &str) -> i64 {
+        // A lookup that replaces the counter would leave the first handle with an old sum.
         self.counter(meter, name);
         let first_handle = self.counters[&(meter, name.to_owned())].clone();
         self.runtime().block_on(async { first_handle.get().await })
@@ -140,6 +141,8 @@ impl Meters {
     /// Looks up the counter `a` and adds to it, on two threads.
     pub(super) fn race_additions(&mut self, first: i64, second: i64, schedule: Schedule) -> Raced<()> {
         let (runtime, meter) = self.runtime_and_meter();
+
+        // The lookups are part of the race, because both threads may create the counter.
         let first_lookup = Shared(meter).lookup(|meter| meter.counter("a"));
         let second_lookup = Shared(meter).lookup(|meter| meter.counter("a"));
 

@@ -37,6 +37,7 @@ pub fn with_queries(slot: Slot, steps: impl IntoIterator<Item = Step>, queries: 
 
 /// Generates a request from the slot's history, with a commit index of at most `max_commit`.
 pub fn request(slot: Slot, max_commit: u64) -> impl Strategy<Value = Step> {
+    // A request that starts at index 0 matches every log, so the log grows often enough.
     let prev = prop_oneof![2 => Just(0), 3 => 0..8_u64];
     let count = prop_oneof![Just(WHOLE), 0..6_u64];
 

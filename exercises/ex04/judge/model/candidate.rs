@@ -126,8 +126,9 @@ impl Candidate {
         vec![Self::new(changed, self.age), self]
     }
 
-    /// Returns the safe outcomes of a `Ping`, `PingReq` or `Ack` from `address`. The message may do
-    /// what a `SyncRequest` does, and may also lift a suspicion, but revives no dead member.
+    /// Returns the safe outcomes of a `Ping`, `PingReq` or `Ack` from `address`. The message may
+    /// have the effects of a `SyncRequest`, and may also lift a suspicion, but revives no dead
+    /// member.
     pub fn after_sign_of_life(self, address: Peer) -> Vec<Self> {
         let mut outcomes = Vec::new();
         for candidate in self.after_sync_request(address) {
