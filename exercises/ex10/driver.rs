@@ -27,8 +27,8 @@ const DEFAULT_SEED: u64 = 1;
 
 /// The lifetime of the partition that must not end early: a little less than a second.
 const SHORT_PARTITION_MS: u64 = 900;
-/// The time for which that partition is certainly active.
-const SHORT_PARTITION_HOLDS: Duration = Duration::from_millis(SHORT_PARTITION_MS - 10);
+/// The time by which a submission may end a partition early, because it rounds instants.
+const EXPIRY_SLACK: Duration = Duration::from_millis(10);
 
 /// The registry, network, clock and runner of one script.
 pub struct Driver {
@@ -40,6 +40,8 @@ pub struct Driver {
     runner: OnceCell<Box<dyn Any>>,
     /// The number of calls of all callbacks.
     calls: Arc<AtomicU64>,
+    /// The end of the latest partition, if its lifetime was given in milliseconds.
+    partition_end: Option<Instant>,
 }
 
 impl Default for Driver {
@@ -56,6 +58,7 @@ impl Default for Driver {
             clock,
             runner: OnceCell::new(),
             calls: Arc::default(),
+            partition_end: None,
         }
     }
 }
@@ -79,11 +82,10 @@ impl Driver {
         Box::new(ChaosRunner::new(config, network, clock, registry))
     }
 
-    /// Separates nodes 0 and 1 for a short time, and calls `heal_expired` at once.
-    fn start_short_partition(&mut self) {
-        let lifetime = Lifetime::Millis(SHORT_PARTITION_MS);
-        self.partition(vec![0], vec![1], Kind::Bidirectional, lifetime);
-        self.heal_expired();
+    /// Returns whether the end of the latest partition is known, and is still to come.
+    fn is_before_expiry(&self) -> bool {
+        self.partition_end
+            .is_some_and(|end| Instant::now() + EXPIRY_SLACK < end)
     }
 
     /// Returns the script's runner, which is created with the default settings on first use.
@@ -193,19 +195,17 @@ impl Chaos for Driver {
     }
 
     fn heals_early(&mut self) -> bool {
-        let start = Instant::now();
-        self.start_short_partition();
+        let lifetime = Lifetime::Millis(SHORT_PARTITION_MS);
+        self.partition(vec![0], vec![1], Kind::Bidirectional, lifetime);
+        self.heal_expired();
 
         let has_healed = self.blocked_links().is_empty();
-        has_healed && start.elapsed() < SHORT_PARTITION_HOLDS
+        has_healed && self.is_before_expiry()
     }
 
-    fn leaks_early(&mut self) -> bool {
-        let start = Instant::now();
-        self.start_short_partition();
-
-        let has_arrived = self.send(0, 1, 1) == [Sent::Arrived];
-        has_arrived && start.elapsed() < SHORT_PARTITION_HOLDS
+    fn send_before_expiry(&mut self, from: Node, to: Node) -> Option<Sent> {
+        let result = self.send(from, to, 1).pop();
+        if self.is_before_expiry() { result } else { None }
     }
 
     fn count_errors(&mut self, name: String, times: u16) -> u32 {
@@ -232,6 +232,11 @@ impl Chaos for Driver {
     fn partition(&mut self, a: Vec<Node>, b: Vec<Node>, kind: Kind, life: Lifetime) {
         // Partitions here can be one-way and overlap, which `trace::partition` cannot show.
         trace::note(format_args!("{kind:?} {a:?} | {b:?}, {life:?}"));
+
+        self.partition_end = match life {
+            Lifetime::Millis(millis) => Instant::now().checked_add(Duration::from_millis(millis)),
+            _ => None,
+        };
 
         let partition = network::partition(a, b, kind, life);
         self.runtime.block_on(self.network.partition(partition));

@@ -359,8 +359,9 @@ runner::protocol! {
         fn blocked_links() -> Vec<(Node, Node)> => "/* all (from, to) with */ !network.can_communicate(&from, &to).await";
         /// Returns whether a new partition of 900 ms stops blocking before its end.
         fn heals_early() -> bool => "network.partition(/* n0 from n1, Bidirectional, for 900 ms */).await; network.heal_expired().await; network.can_communicate(&n0, &n1).await";
-        /// Returns whether a message crosses a new partition of 900 ms before its end.
-        fn leaks_early() -> bool => "network.partition(/* n0 from n1, Bidirectional, for 900 ms */).await; network.heal_expired().await; network.send(&n0, &n1, message).await.is_ok()";
+        /// Sends a message across the latest partition, whose lifetime is in milliseconds. Returns
+        /// `None` if the host was so slow that the partition may have ended.
+        fn send_before_expiry(from: Node, to: Node) -> Option<Sent> => "/* before the partition ends */ network.send(&\"n{from}\".into(), &\"n{to}\".into(), message).await";
         /// Adds a latency rule.
         fn add_latency(from: Option<Node>, to: Option<Node>, delay: Delay, percent: u8) => "network.add_latency(LatencyRule {{ from: /* {from:?} */, to: /* {to:?} */, latency: /* {delay:?} µs */, probability: {percent} as f64 / 100.0 }}).await;";
         /// Adds a loss rule.

@@ -57,7 +57,7 @@ impl Model {
             (Step::send { from, to, .. }, Response::send(results)) => {
                 self.check_messages(at, Link { from: *from, to: *to }, results)
             }
-            (_, Response::leaks_early(true)) => Err(network::crossed_partition(at)),
+            (_, Response::send_before_expiry(Some(Sent::Arrived))) => Err(network::crossed_partition(at)),
             (Step::check { name }, Response::check(outcome))
             | (Step::maybe_fail { name }, Response::maybe_fail(outcome)) => {
                 self.check_hit(at, name, *outcome != Outcome::Passed)

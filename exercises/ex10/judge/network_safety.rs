@@ -16,6 +16,9 @@ const CONCURRENCY_RULE: &str = "R13: concurrent calls lose no partition.";
 /// Enough messages to detect a certain loss that spares one in a hundred.
 const MANY_MESSAGES: u16 = 1000;
 
+/// A lifetime that is zero in whole seconds.
+const UNDER_A_SECOND: Lifetime = Lifetime::Millis(900);
+
 /// The lifetime of a partition that ends during the epilogue, or earlier.
 const BRIEF_MS: u32 = 1;
 const BRIEF: Lifetime = Lifetime::Millis(BRIEF_MS as u64);
@@ -79,7 +82,7 @@ fn fragile_partitions() -> Vec<Vec<Step>> {
         send_one(0, 1),
     ];
     let duration_wraps = vec![separate(0, 1, Lifetime::Millis(PAST_U32)), send_one(0, 1)];
-    let duration_is_rounded_to_seconds = vec![leaks_early()];
+    let duration_is_rounded_to_seconds = vec![separate(0, 1, UNDER_A_SECOND), heal_expired(), send_before_expiry(0, 1)];
     let group_is_truncated = send_from_a_large_group();
 
     let mut list_is_truncated = Vec::from_iter((1..=MANY).map(|node| separate(0, node, Lifetime::Forever)));
