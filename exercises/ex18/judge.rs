@@ -1,8 +1,9 @@
 //! The hidden checks of EX18: four message queues.
 //!
 //! The ordinary checks compare the results of NATS, RabbitMQ and Redis with the reference. Kafka
-//! leaves partitioning and assignment open, so `offsets` takes the reference's place there. The
-//! critical checks, in `safety` and `races`, use `model`, which accepts every harmless difference.
+//! leaves partitioning and assignment open, so `model` takes the reference's place there, with
+//! exact rules. The critical checks, in `safety` and `races`, use `model` with rules that accept
+//! every harmless difference.
 //!
 //! Time is virtual. `notes.md` lists the designs that must pass.
 
@@ -15,7 +16,6 @@ mod kafka_timing;
 mod messages;
 mod model;
 mod nats;
-mod offsets;
 mod payloads;
 mod pending_entries;
 mod rabbit;

@@ -8,7 +8,7 @@ use proptest::{collection::vec, option, prelude::*};
 
 use crate::judge::Case;
 use crate::judge::kafka_producer::two_sends_to_each_related_topic;
-use crate::judge::offsets::{reads_every_offset, respects_offsets};
+use crate::judge::model::{reads_every_offset, respects_offsets};
 use crate::judge::scripts::*;
 
 /// The number of consecutive polls that must not all return the same topic, according to R5.

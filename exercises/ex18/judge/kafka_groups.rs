@@ -6,7 +6,7 @@ use judge::{PropertyRunner, Verdict, shrink, with_suffix};
 use proptest::sample::select;
 use proptest::{collection::vec, prelude::*};
 
-use crate::judge::offsets::reads_every_offset;
+use crate::judge::model::reads_every_offset;
 use crate::judge::scripts::*;
 
 /// A topic besides [`TOPIC`] and [`OTHER`].

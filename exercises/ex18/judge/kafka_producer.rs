@@ -7,7 +7,7 @@ use judge::{PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::Case;
-use crate::judge::offsets::respects_offsets;
+use crate::judge::model::respects_offsets;
 use crate::judge::scripts::*;
 
 /// R3: `send` creates a topic with one partition and returns the offsets 0, 1, 2 and so on.

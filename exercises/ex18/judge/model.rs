@@ -3,9 +3,14 @@
 //! Each system has a model that follows the submission's answers. A model accepts refusals, empty
 //! reads and messages from before the start of a subscription, and ignores counts and offsets.
 //! Payloads must be distinct, and a script must end by draining its consumers.
+//!
+//! The model of Kafka also serves the checks that are not critical, with the stricter rules of
+//! `kafka_exact`.
 
 mod history;
 mod kafka;
+mod kafka_exact;
+mod kafka_safety;
 mod nats;
 mod rabbit;
 mod redis;
@@ -15,6 +20,7 @@ use judge::Violation;
 
 use crate::judge::{Case, Mismatch};
 use history::Call;
+pub use kafka_exact::{reads_every_offset, respects_offsets};
 
 /// Returns the mismatch that `receiver` was not woken, although `payload` was there for it.
 fn not_woken(receiver: &str, payload: &str) -> Mismatch {
@@ -55,7 +61,7 @@ pub fn delivers_once(case: &Case<'_>) -> Result<(), Violation> {
 /// Applies `history` to the model of each system, and then requires that no message is left.
 fn replay(history: &[Call]) -> Result<(), Violation> {
     let mut models: [Box<dyn Model>; 4] = [
-        Box::<kafka::Kafka>::default(),
+        Box::new(kafka::Kafka::new(kafka::Rules::Safety)),
         Box::<nats::Nats>::default(),
         Box::<rabbit::Rabbit>::default(),
         Box::<redis::Redis>::default(),

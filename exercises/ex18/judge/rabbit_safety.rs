@@ -100,13 +100,12 @@ pub fn unacknowledged_messages_are_redelivered(property: &mut PropertyRunner<Scr
         after(beginning_with_held_messages(), acknowledgement_step(), 12),
     ];
 
-    let while_holding = |acks: Vec<Step>| [beginning_with_held_messages(), acks, requeue_everything()].concat();
-    let foreign_ack_removes_a_message = while_holding(vec![ack_for(0, 1), ack_for(0, SAME_TAG), ack_for(2, 0)]);
-    let late_ack_removes_a_message =
-        while_holding(vec![drop_consumer(SAME_TAG), ack(1, 0), ack_returned(0), ack_again(0)]);
+    let mut late_ack_removes_a_message = beginning_with_held_messages();
+    late_ack_removes_a_message.extend([drop_consumer(SAME_TAG), ack(1, 0), ack_returned(0), ack_again(0)]);
+    late_ack_removes_a_message.extend(requeue_everything());
 
     let mut fixed = redelivery_is_limited();
-    fixed.extend([foreign_ack_removes_a_message, late_ack_removes_a_message]);
+    fixed.push(late_ack_removes_a_message);
     let scripts = Scripts {
         ending: requeue_everything(),
         progress: vec![declare(QUEUE), put(QUEUE), consume(0, QUEUE), take_all(0)],

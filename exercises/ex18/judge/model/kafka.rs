@@ -1,63 +1,119 @@
-//! The model of Kafka: each group receives each message once, in the order of its partition.
+//! The model of Kafka: the messages sent, the consumers, and the progress of each group.
+//!
+//! The model takes each message's partition from `send`. Its [`Rules`] decide which responses are
+//! wrong: `kafka_safety` has the rules of the critical checks, and `kafka_exact` those of the other
+//! checks.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ex18_protocol::{Record, Reset, Response, Slot, Step};
+use ex18_protocol::{Record, Reset, Response, Slot, Step, name};
 
-use super::{Call, Model};
+use super::{Call, Model, kafka_exact, kafka_safety};
 use crate::judge::Mismatch;
-use crate::judge::offsets::Group;
 
 /// A start from which a group need not receive any message.
-const UNSPECIFIED_START: usize = usize::MAX;
+pub const UNSPECIFIED_START: usize = usize::MAX;
 
-struct Consumer {
-    group: Group,
+/// The demands on the responses.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Rules {
+    /// No message is lost, repeated, reordered or misdelivered.
+    Safety,
+    /// Offsets, starting positions and empty polls are exactly as in the statement.
+    Exact,
+}
+
+/// The owner of a position.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Group {
+    Named(Slot),
+    /// A consumer without a group, by the index of the step that created it.
+    Alone(usize),
+}
+
+pub struct Consumer {
+    pub group: Group,
     reset: Reset,
-    topics: BTreeSet<Slot>,
+    pub topics: BTreeSet<Slot>,
     /// The topics of all the consumer's subscriptions so far.
-    topics_ever: BTreeSet<Slot>,
+    pub topics_ever: BTreeSet<Slot>,
+}
+
+pub struct Topic {
+    pub partitions: i64,
+    /// The messages of each partition in order, by their index in [`Kafka::sent`].
+    logs: BTreeMap<i64, Vec<usize>>,
 }
 
 /// An accepted message.
-struct Sent {
-    topic: Slot,
-    key: Option<u8>,
+pub struct Sent {
+    pub topic: Slot,
+    pub key: Option<u8>,
     /// The message, with the position that `send` returned.
-    record: Record,
+    pub record: Record,
 }
 
 /// The progress of a group in a topic. Messages are given by their index in [`Kafka::sent`].
 #[derive(Default)]
-struct Progress {
+pub struct Progress {
     /// The first message that the group must receive.
-    start: usize,
+    pub start: usize,
+    /// The reset policy of the first member that subscribed.
+    pub first_reset: Option<Reset>,
     /// Each received message, with the position that `poll` returned.
-    delivered: BTreeMap<usize, Record>,
+    pub delivered: BTreeMap<usize, Record>,
 }
 
-/// The messages sent, and the progress of each group.
-#[derive(Default)]
+impl Progress {
+    /// Returns whether the group has yet to receive the message with this `index`.
+    pub fn is_owed(&self, index: usize) -> bool {
+        index >= self.start && !self.delivered.contains_key(&index)
+    }
+}
+
+/// The state of the broker.
 pub struct Kafka {
-    topics: BTreeSet<Slot>,
-    sent: Vec<Sent>,
-    consumers: BTreeMap<Slot, Consumer>,
-    /// The progress by group and topic.
-    progress: BTreeMap<(Group, Slot), Progress>,
+    rules: Rules,
+    pub topics: BTreeMap<Slot, Topic>,
+    pub sent: Vec<Sent>,
+    pub consumers: BTreeMap<Slot, Consumer>,
+    /// The progress by group and topic. It exists from the group's first subscription on.
+    pub progress: BTreeMap<(Group, Slot), Progress>,
 }
 
 impl Model for Kafka {
     fn apply(&mut self, call: &Call) -> Result<(), Mismatch> {
-        match (&call.step, &call.response) {
-            (Step::create { topic, .. }, Response::create(true)) => {
-                self.topics.insert(*topic);
+        self.apply_step(call.at, &call.step, &call.response)
+    }
+
+    fn undelivered(&self) -> Option<String> {
+        for (slot, consumer) in &self.consumers {
+            if let Some(message) = self.unread_message(consumer) {
+                return Some(format!("{message} to c{slot} or its group"));
             }
-            (Step::send { topic, key }, Response::send(record)) => {
-                self.topics.insert(*topic);
-                if let Some(record) = record {
-                    self.send(*topic, *key, record)?;
-                }
+        }
+        None
+    }
+}
+
+impl Kafka {
+    pub fn new(rules: Rules) -> Self {
+        Self {
+            rules,
+            topics: BTreeMap::new(),
+            sent: Vec::new(),
+            consumers: BTreeMap::new(),
+            progress: BTreeMap::new(),
+        }
+    }
+
+    /// Applies the step with index `at`, and fails if its response breaks the rules.
+    pub fn apply_step(&mut self, at: usize, step: &Step, response: &Response) -> Result<(), Mismatch> {
+        match (step, response) {
+            (&Step::create { topic, partitions }, Response::create(true)) => {
+                self.create_topic(topic, partitions.into());
             }
+            (Step::send { topic, key }, Response::send(record)) => self.send(*topic, *key, record.as_ref())?,
             (
                 Step::join {
                     consumer,
@@ -67,20 +123,32 @@ impl Model for Kafka {
                 },
                 Response::join(first_poll),
             ) => {
-                self.join(*consumer, Group::new(*group, call.at), *reset, topics);
-                if let Some(record) = first_poll {
-                    self.deliver(*consumer, record)?;
+                let group = group.map_or(Group::Alone(at), Group::Named);
+                self.join(*consumer, group, *reset, topics);
+
+                // The driver polls at once only for `latest`.
+                if *reset == Reset::Latest {
+                    self.poll(*consumer, first_poll.as_ref())?;
                 }
             }
-            // No poll follows at once, so `latest` may skip later messages too.
-            (Step::subscribe { consumer, topics }, _) => self.subscribe(*consumer, topics, UNSPECIFIED_START),
+            (Step::subscribe { consumer, topics }, _) => {
+                let latest_start = match self.rules {
+                    // No poll follows at once, so `latest` may skip later messages too.
+                    Rules::Safety => UNSPECIFIED_START,
+                    Rules::Exact => self.sent.len(),
+                };
+                self.subscribe(*consumer, topics, latest_start);
+            }
             (Step::leave { consumer }, _) => {
                 self.consumers.remove(consumer);
             }
-            (Step::poll { consumer }, Response::poll(Some(record))) => self.deliver(*consumer, record)?,
-            (Step::poll_all { consumer, .. }, Response::poll_all(records)) => {
+            (Step::poll { consumer }, Response::poll(record)) => self.poll(*consumer, record.as_ref())?,
+            (Step::poll_all { consumer, limit }, Response::poll_all(records)) => {
                 for record in records {
-                    self.deliver(*consumer, record)?;
+                    self.poll(*consumer, Some(record))?;
+                }
+                if records.len() < usize::from(*limit) {
+                    self.poll(*consumer, None)?;
                 }
             }
             _ => {}
@@ -88,50 +156,43 @@ impl Model for Kafka {
         Ok(())
     }
 
-    fn undelivered(&self) -> Option<String> {
-        for (slot, consumer) in &self.consumers {
-            for (index, sent) in self.sent.iter().enumerate() {
-                if self.is_owed(index, consumer) {
-                    let Record { message, topic, .. } = &sent.record;
-                    return Some(format!("{message} of topic `{topic}` to c{slot} or its group"));
-                }
+    /// Returns the messages of a partition in order, by their index in [`Kafka::sent`].
+    pub fn log(&self, topic: Slot, partition: i64) -> &[usize] {
+        let log = self.topics.get(&topic).and_then(|topic| topic.logs.get(&partition));
+        log.map_or(&[], Vec::as_slice)
+    }
+
+    /// Describes the oldest message of the consumer's topics that its group has yet to receive.
+    pub fn unread_message(&self, consumer: &Consumer) -> Option<String> {
+        for (index, Sent { topic, record, .. }) in self.sent.iter().enumerate() {
+            let is_subscribed = consumer.topics.contains(topic);
+            if is_subscribed && self.progress[&(consumer.group, *topic)].is_owed(index) {
+                return Some(format!("{} of topic `{}`", record.message, name('t', *topic)));
             }
         }
         None
     }
-}
 
-impl Kafka {
-    /// Returns whether the group of `consumer` has yet to receive the sent message with this
-    /// `index`.
-    fn is_owed(&self, index: usize, consumer: &Consumer) -> bool {
-        let topic = self.sent[index].topic;
-        let Some(progress) = self.progress.get(&(consumer.group, topic)) else {
-            return false;
-        };
-
-        let is_subscribed = consumer.topics.contains(&topic);
-        let is_delivered = progress.delivered.contains_key(&index);
-        is_subscribed && index >= progress.start && !is_delivered
+    /// Creates `topic` with this number of `partitions`, unless the topic exists.
+    fn create_topic(&mut self, topic: Slot, partitions: i64) {
+        let logs = BTreeMap::new();
+        self.topics.entry(topic).or_insert(Topic { partitions, logs });
     }
 
-    /// Records an accepted message. Fails if its key went to another partition before.
-    fn send(&mut self, topic: Slot, key: Option<u8>, record: &Record) -> Result<(), Mismatch> {
-        let has_same_key = |sent: &&Sent| key.is_some() && sent.topic == topic && sent.key == key;
-        if let Some(earlier) = self.sent.iter().find(has_same_key)
-            && earlier.record.partition != record.partition
-        {
-            return Err(Mismatch::new(
-                format!("partition {}, as before for this key", earlier.record.partition),
-                format!("partition {}", record.partition),
-            ));
+    /// Applies the `result` of a `send`, which creates an unknown topic with one partition.
+    fn send(&mut self, topic: Slot, key: Option<u8>, result: Option<&Record>) -> Result<(), Mismatch> {
+        self.create_topic(topic, 1);
+        match self.rules {
+            Rules::Safety => kafka_safety::check_send(self, topic, key, result)?,
+            Rules::Exact => kafka_exact::check_send(self, topic, result)?,
         }
 
-        self.sent.push(Sent {
-            topic,
-            key,
-            record: record.clone(),
-        });
+        if let Some(record) = result.cloned()
+            && let Some(Topic { logs, .. }) = self.topics.get_mut(&topic)
+        {
+            logs.entry(record.partition).or_default().push(self.sent.len());
+            self.sent.push(Sent { topic, key, record });
+        }
         Ok(())
     }
 
@@ -147,7 +208,7 @@ impl Kafka {
 
         let mut topics = topics.to_vec();
         if reset == Reset::Latest {
-            topics.retain(|topic| self.topics.contains(topic));
+            topics.retain(|topic| self.topics.contains_key(topic));
         }
         self.subscribe(slot, &topics, self.sent.len());
     }
@@ -159,77 +220,51 @@ impl Kafka {
             return;
         };
         let topics: BTreeSet<Slot> = topics.iter().copied().collect();
+        let own_start = match consumer.reset {
+            Reset::Earliest => 0,
+            Reset::Latest => latest_start,
+        };
 
         for &new_topic in topics.difference(&consumer.topics) {
             let progress = self.progress.entry((consumer.group, new_topic)).or_default();
             let is_returning = !consumer.topics_ever.insert(new_topic);
 
-            if is_returning && consumer.group.is_alone() {
+            if is_returning && matches!(consumer.group, Group::Alone(_)) {
                 // A consumer without a group may forget its position when it unsubscribes.
                 progress.start = UNSPECIFIED_START;
                 progress.delivered.clear();
-            } else if consumer.reset == Reset::Latest && progress.delivered.is_empty() {
-                progress.start = progress.start.max(latest_start);
+            } else if progress.delivered.is_empty() {
+                // A group that has received nothing may have no position yet, and start now.
+                progress.start = progress.start.max(own_start);
+                if self.rules == Rules::Exact && kafka_exact::has_two_starts(progress, consumer.reset) {
+                    progress.start = UNSPECIFIED_START;
+                }
             }
+            progress.first_reset.get_or_insert(consumer.reset);
         }
         consumer.topics = topics;
     }
 
-    /// Records that the consumer in `slot` received `record`. Fails if the message is foreign,
-    /// repeated or out of order.
-    fn deliver(&mut self, slot: Slot, record: &Record) -> Result<(), Mismatch> {
+    /// Applies the `result` of one `poll` by the consumer in `slot`.
+    fn poll(&mut self, slot: Slot, result: Option<&Record>) -> Result<(), Mismatch> {
         let Some(consumer) = self.consumers.get(&slot) else {
             return Ok(());
         };
-        let is_this_message =
-            |sent: &Sent| sent.record.message == record.message && consumer.topics_ever.contains(&sent.topic);
-        let Some(index) = self.sent.iter().position(is_this_message) else {
-            let expected = format!("a message that was sent to a topic of c{slot}");
-            return Err(Mismatch::new(expected, format!("{record:?}")));
+        let Some(record) = result else {
+            return match self.rules {
+                Rules::Safety => Ok(()),
+                Rules::Exact => kafka_exact::check_empty_poll(self, consumer),
+            };
         };
 
-        let progress = self
-            .progress
-            .entry((consumer.group, self.sent[index].topic))
-            .or_default();
-        progress.check_next(&self.sent, index, record)?;
+        let index = match self.rules {
+            Rules::Safety => kafka_safety::check_delivery(self, slot, record)?,
+            Rules::Exact => kafka_exact::check_delivery(self, consumer, record)?,
+        };
+
+        let topic = self.sent[index].topic;
+        let progress = self.progress.entry((consumer.group, topic)).or_default();
         progress.delivered.insert(index, record.clone());
-        Ok(())
-    }
-}
-
-impl Progress {
-    /// Checks that the message `sent[index]`, which `poll` returned as `polled`, may follow the
-    /// messages that the group has already received.
-    fn check_next(&self, sent: &[Sent], index: usize, polled: &Record) -> Result<(), Mismatch> {
-        let message = &polled.message;
-        if self.delivered.contains_key(&index) {
-            return Err(Mismatch::new(
-                "a message that its group has not received",
-                format!("{message} again"),
-            ));
-        }
-
-        let as_sent = &sent[index].record;
-        for (&previous_index, previous) in &self.delivered {
-            // Two messages share a partition or an offset only if both `send` and `poll` say so.
-            let previous_as_sent = &sent[previous_index].record;
-            let shares_partition =
-                previous.partition == polled.partition && previous_as_sent.partition == as_sent.partition;
-            let shares_offset = previous.offset == polled.offset && previous_as_sent.offset == as_sent.offset;
-
-            if shares_partition && previous_index > index {
-                let expected = format!(
-                    "the messages of topic `{}` in the order of their partition",
-                    as_sent.topic
-                );
-                return Err(Mismatch::new(expected, format!("{message} after {}", previous.message)));
-            }
-            if shares_partition && shares_offset {
-                let actual = format!("{message} has the offset of {}", previous.message);
-                return Err(Mismatch::new("an offset of its own", actual));
-            }
-        }
         Ok(())
     }
 }
