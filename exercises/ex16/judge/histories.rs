@@ -158,6 +158,11 @@ pub fn competing_servers() -> impl Strategy<Value = Vec<Step>> {
     vec(step, 3..14)
 }
 
+/// Generates a lookup at a server whose host is an ordinary name, and not an IP address.
+pub fn named_hosts() -> impl Strategy<Value = Vec<Step>> {
+    "[a-z]{1,8}".prop_map(|host| vec![by_name(host)])
+}
+
 /// Generates two servers, and creations and lookups through clients.
 ///
 /// Some clients call a port without a server. The digits of such a port begin or extend those of a

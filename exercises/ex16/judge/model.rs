@@ -71,6 +71,7 @@ impl Model {
             Step::client_create { .. }
             | Step::client_get { .. }
             | Step::race_clients { .. }
+            | Step::by_name { .. }
             | Step::get_at_another_host { .. } => "R11: a client call returns what the service at its address returns.",
             Step::race { .. } => "R6: of two creations with one e-mail only one succeeds, and no user is changed.",
             Step::create { email, .. } if self.service.has_user(email) => "R6: an e-mail that a user has is refused.",
@@ -122,6 +123,7 @@ impl Model {
                 self.start(*port, Users::default().allowed_to_refuse())
             }
             (_, Response::serve_twice(port @ Some(_))) => mismatch("None: no port accepts a second server", port),
+            (_, Response::by_name(answer @ Err(_))) => mismatch("the user of the server at this host name", answer),
             (&Step::race_servers { first, second, .. }, Response::race_servers(raced)) => {
                 for (thread, port) in [first, second].into_iter().enumerate() {
                     if raced.results[thread] {

@@ -5,7 +5,7 @@ use judge::{BURST, PropertyRunner, Verdict, shrink};
 use runner::schedule::Schedule;
 
 use crate::judge::histories::{
-    USERS_OUTLIVE_CLIENTS, client_creations, competing_servers, distinct_users, repeated_emails,
+    USERS_OUTLIVE_CLIENTS, client_creations, competing_servers, distinct_users, named_hosts, repeated_emails,
 };
 use crate::judge::model::keeps_users;
 use crate::judge::plain::{
@@ -80,6 +80,7 @@ pub fn clients_reach_the_service(property: &mut PropertyRunner<Script>) -> Verdi
 
     let verdict = property
         .every(shrink::by_steps([call_without_a_server_panics]), keeps_users)
+        .and_then(|| property.cases(4).forall(named_hosts(), keeps_users))
         .and_then(|| {
             property.epilogue(USERS_OUTLIVE_CLIENTS);
             property.tolerating_panics(&edge_calls, |property| {
