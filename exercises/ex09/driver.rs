@@ -19,14 +19,15 @@ mod transactions;
 mod waiters;
 mod watches;
 
-use std::rc::Rc;
+use std::mem;
+use std::sync::Arc;
 use std::time::Duration;
 
 use ex09::{CompareTarget, PutOptions, RegistryConfig, ServiceRegistry, WatchHandle};
 use ex09_protocol::{
-    Action, Aged, ConcurrentPuts, Delivery, Done, Entry, ErrorKind, Event, Expiry, Handles, InRuntime, Instance,
-    KeyRange, Lifetime, Moment, NO_LEASE, Operation, Order, Probe, Query, Registry, Relation, Reply, ResponseRevisions,
-    Servers, Service, Slot, Status, StatusFilter, Waited, Wanted, rewritten_value,
+    Action, Aged, Delivery, Done, Entry, ErrorKind, Event, Expiry, Handles, InRuntime, Instance, KeyRange, Lifetime,
+    Moment, NO_LEASE, Operation, Order, Probe, Query, Registry, Relation, Reply, ResponseRevisions, Servers, Service,
+    Slot, Status, StatusFilter, Waited, Wanted, rewritten_value,
 };
 use runner::aio::{Flavor, Runtime};
 use runner::schedule::{Raced, Schedule};
@@ -34,7 +35,7 @@ use runner::schedule::{Raced, Schedule};
 /// The state of a script.
 pub struct Driver {
     watches: Vec<Watch>,
-    registry: Rc<InRuntime<ServiceRegistry>>,
+    registry: Arc<InRuntime<ServiceRegistry>>,
     handles: Handles,
     /// The number of marks written so far.
     marks: u32,
@@ -54,7 +55,7 @@ struct Watch {
 impl Default for Driver {
     fn default() -> Self {
         let runtime = Runtime::new(Flavor::CurrentThread);
-        let registry = Rc::new(start(&runtime, RegistryConfig::default()));
+        let registry = Arc::new(start(&runtime, RegistryConfig::default()));
         Self {
             runtime,
             registry,
@@ -71,7 +72,7 @@ impl Driver {
     fn restart(&mut self, config: RegistryConfig) {
         self.watches.clear();
         self.handles = Handles::default();
-        self.registry = Rc::new(start(&self.runtime, config));
+        self.registry = Arc::new(start(&self.runtime, config));
     }
 
     /// Runs a call to its end.
@@ -351,6 +352,10 @@ impl Registry for Driver {
         events::drain_revisions(self, slot)
     }
 
+    fn drain_mod_revisions(&mut self, slot: Slot) -> Vec<u64> {
+        events::drain_mod_revisions(self, slot)
+    }
+
     fn cancel(&mut self, slot: Slot) {
         watches::cancel(self, slot);
     }
@@ -508,7 +513,14 @@ impl Registry for Driver {
         races::race(self, first, second, schedule)
     }
 
-    fn concurrent_puts(&mut self, tasks: u8, times: u8) -> ConcurrentPuts {
-        events::concurrent_puts(tasks, times)
+    fn use_threads(&mut self, buffer: u16) {
+        // The former runtime must outlive the registry that was created in that runtime.
+        let former_runtime = mem::replace(&mut self.runtime, Runtime::new(Flavor::MultiThread(4)));
+        watches::limit_buffer(self, buffer);
+        drop(former_runtime);
+    }
+
+    fn concurrent_puts(&mut self, tasks: u8, times: u8) -> Vec<u64> {
+        revisions::concurrent_puts(self, tasks, times)
     }
 }

@@ -176,6 +176,8 @@ runner::protocol! {
         fn drain_entries(slot: Slot) -> Vec<Option<Entry>> => "while let Some(response) = w{slot}.next().await {{ /* the KeyValue or prev_value of each event */ }}";
         /// Like `drain`, but returns the revisions of each response.
         fn drain_revisions(slot: Slot) -> Vec<ResponseRevisions> => "while let Some(response) = w{slot}.next().await {{ /* collect the revisions of the response and of its events */ }}";
+        /// Like `drain`, but returns the `mod_revision` of each event, with 0 for a deletion.
+        fn drain_mod_revisions(slot: Slot) -> Vec<u64> => "while let Some(response) = w{slot}.next().await {{ /* collect the mod_revision of each event */ }}";
         /// Cancels a watch.
         fn cancel(slot: Slot) => "w{slot}.cancel();";
         /// Drops a watch.
@@ -260,9 +262,11 @@ runner::protocol! {
 
         /// Runs two calls on two threads, and records the revisions of their commits.
         fn race(first: Action, second: Action, schedule: Schedule) -> Raced<Reply> => "race(|| {first}, || {second})";
-        /// Tasks on several threads each write so many times, to a buffer of 4096 events. The
-        /// revisions of the writes, sorted, and those that a watch delivered.
-        fn concurrent_puts(tasks: u8, times: u8) -> ConcurrentPuts => "/* {tasks} tasks on 4 threads: {times} puts each, and a watch, with event_buffer_size: 4096 */";
+        /// Starts a new registry with this `event_buffer_size`, in a runtime with four threads.
+        fn use_threads(buffer: u16) => "let registry = ServiceRegistry::new(RegistryConfig {{ event_buffer_size: {buffer}, ..Default::default() }}); /* in a runtime with 4 threads */";
+        /// Runs `tasks` at the same time, each of which writes a key of its own repeatedly. Returns
+        /// the revisions of all writes, sorted, with 0 for an error.
+        fn concurrent_puts(tasks: u8, times: u8) -> Vec<u64> => "/* in {tasks} tasks at once: */ for _ in 0..{times} {{ registry.put(&format!(\"/{{task}}\"), vec![task], PutOptions::default()).await?; }} /* all revisions, sorted */";
     }
     setup = |script| runner::default_setup(script, &[
         "let registry = ServiceRegistry::new(RegistryConfig::default());",

@@ -1,17 +1,12 @@
 //! Reads events from watches.
 
-use std::sync::Arc;
-
-use ex09::{PutOptions, RegistryConfig, ServiceRegistry, WatchEvent, WatchHandle, WatchResponse};
-use ex09_protocol::{
-    ConcurrentPuts, Delivery, End, Entry, Event, InRuntime, KeyRange, ResponseRevisions, Slot, Wanted, mark,
-    number_of_mark, run_writers,
-};
-use runner::aio::{Boxed, BoxedSend, Flavor, Runtime};
+use ex09::{PutOptions, ServiceRegistry, WatchEvent, WatchHandle, WatchResponse};
+use ex09_protocol::{Delivery, End, Entry, Event, KeyRange, ResponseRevisions, Slot, Wanted, mark, number_of_mark};
+use runner::aio::{Boxed, Runtime};
 use runner::polling::{INTERVAL, give_up, max_polls};
 use tokio::time::timeout;
 
-use super::{Driver, Watch, keys, start, watches};
+use super::{Driver, Watch, keys, watches};
 
 /// The responses that were read from a watch, without the marks.
 struct Received {
@@ -188,61 +183,14 @@ pub(super) fn drain_revisions(driver: &mut Driver, slot: Slot) -> Vec<ResponseRe
     revisions
 }
 
-/// Writes the key of `task` repeatedly. Returns the revisions, with 0 for an error.
-async fn write_repeatedly(registry: Arc<InRuntime<ServiceRegistry>>, task: u8, times: u8) -> Vec<u64> {
-    let key = format!("/concurrent_puts/{task}");
-
+/// Reads a watch until it has caught up, and returns the `mod_revision` of each event. A deletion
+/// gives 0.
+pub(super) fn drain_mod_revisions(driver: &mut Driver, slot: Slot) -> Vec<u64> {
     let mut revisions = Vec::new();
-    for _ in 0..times {
-        match registry.put(&key, vec![task], PutOptions::default()).await {
-            Ok(answer) => revisions.push(answer.revision),
-            Err(_) => revisions.push(0),
+    for response in read_watch(driver, slot).responses {
+        for event in response.events {
+            revisions.push(latest_put(&[event]));
         }
     }
     revisions
-}
-
-/// Lets `tasks` write to a new registry on four threads, and then reads a watch of all their keys.
-pub(super) fn concurrent_puts(tasks: u8, times: u8) -> ConcurrentPuts {
-    let threads = Runtime::new(Flavor::MultiThread(4));
-    let config = RegistryConfig {
-        event_buffer_size: 4096,
-        ..RegistryConfig::default()
-    };
-    let registry = Arc::new(start(&threads, config));
-
-    let range = KeyRange::prefix("/concurrent_puts/");
-    let options = watches::watch_options(&range, None);
-    let Ok(handle) = threads.block_on(registry.watch(&range.key, options)) else {
-        return ConcurrentPuts {
-            written: vec![0],
-            delivered: Vec::new(),
-        };
-    };
-    let handle = InRuntime::new(&threads, handle);
-    let mut watch = Watch {
-        slot: 0,
-        handle,
-        range,
-        wanted: Wanted::All,
-    };
-
-    let mut writers: Vec<BoxedSend<Vec<u64>>> = Vec::new();
-    for task in 0..tasks {
-        writers.push(Box::pin(write_repeatedly(Arc::clone(&registry), task, times)));
-    }
-    let written = run_writers(&threads, writers);
-
-    let mut marker = Marker {
-        runtime: &threads,
-        registry: &registry,
-        count: &mut 0,
-    };
-    let mut delivered = Vec::new();
-    for response in marker.read_until_mark(&mut watch).responses {
-        for event in response.events {
-            delivered.push(latest_put(&[event]));
-        }
-    }
-    ConcurrentPuts { written, delivered }
 }

@@ -88,13 +88,15 @@ pub(super) fn exists_before_deadline(driver: &mut Driver, key: &str, slot: Slot)
     if lease.may_have_expired() { None } else { Some(exists) }
 }
 
-/// Sleeps past the deadline of each of `leases`, and polls until its witness is gone.
-fn await_witnesses(driver: &Driver, leases: &[ShortLease]) -> Expiry {
+/// Sleeps until `margin` after the last deadline of `leases`, and polls until each witness is gone.
+fn await_witnesses(driver: &Driver, leases: &[ShortLease], margin: Duration) -> Expiry {
     let has_stalled = leases.iter().any(ShortLease::may_have_expired);
 
-    for lease in leases {
-        driver.runtime.advance(lease.time_left() + DEADLINE_SLACK);
+    if let Some(time_left) = leases.iter().map(ShortLease::time_left).max() {
+        driver.runtime.advance(time_left + margin);
+    }
 
+    for lease in leases {
         let witness = lease.witness();
         if !poll_until(&driver.runtime, &mut || !keys::exists(driver, &witness)) {
             return Expiry::Overdue;
@@ -124,7 +126,7 @@ pub(super) fn await_expiry(driver: &mut Driver) -> Expiry {
     const GRACE_POLLS: u32 = 25;
 
     let leases = std::mem::take(&mut driver.handles.short_leases);
-    let expiry = await_witnesses(driver, &leases);
+    let expiry = await_witnesses(driver, &leases, 2 * DEADLINE_SLACK);
 
     for _ in 0..GRACE_POLLS {
         if !has_attached_key(driver, &leases) {
@@ -152,7 +154,10 @@ pub(super) fn await_service_expiry(driver: &mut Driver) -> Expiry {
         return Expiry::Reused;
     }
 
-    let expiry = await_witnesses(driver, &leases);
+    // Each registration may have left a timer behind, whose harm no poll waits for.
+    let margin = DEADLINE_SLACK * leases.len() as u32;
+    let expiry = await_witnesses(driver, &leases, margin);
+
     for lease in &leases {
         if let Some(service) = &lease.service {
             poll_until(&driver.runtime, &mut || !is_discovered(driver, service));

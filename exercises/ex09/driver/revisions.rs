@@ -1,9 +1,13 @@
 //! Revisions, historical reads and compaction.
 
-use super::{Driver, keys};
-use ex09::{GetOptions, PutOptions, RegistryConfig, RegistryError};
-use ex09_protocol::{Aged, Compacted, ErrorKind, KeyRange, Moment};
+use std::sync::Arc;
+
+use ex09::{GetOptions, PutOptions, RegistryConfig, RegistryError, ServiceRegistry};
+use ex09_protocol::{Aged, Compacted, ErrorKind, InRuntime, KeyRange, Moment, run_writers};
+use runner::aio::BoxedSend;
 use runner::polling::{INTERVAL, give_up, max_polls};
+
+use super::{Driver, keys};
 
 /// Returns the options for reading one key at a revision, or in the present.
 fn at_revision(revision: Option<u64>) -> GetOptions {
@@ -26,6 +30,30 @@ pub(super) fn write(driver: &mut Driver, key: &str, value: u8) -> bool {
     let revision = revision_of_put(driver, key, value);
     driver.handles.revisions.extend(revision);
     revision.is_some()
+}
+
+/// Writes the key of `task` repeatedly. Returns the revisions, with 0 for an error.
+async fn write_repeatedly(registry: Arc<InRuntime<ServiceRegistry>>, task: u8, times: u8) -> Vec<u64> {
+    let key = format!("/{task}");
+
+    let mut revisions = Vec::new();
+    for _ in 0..times {
+        match registry.put(&key, vec![task], PutOptions::default()).await {
+            Ok(answer) => revisions.push(answer.revision),
+            Err(_) => revisions.push(0),
+        }
+    }
+    revisions
+}
+
+/// Lets `tasks` write at the same time. Returns the revisions, sorted, with 0 for an error.
+pub(super) fn concurrent_puts(driver: &Driver, tasks: u8, times: u8) -> Vec<u64> {
+    let mut writers: Vec<BoxedSend<Vec<u64>>> = Vec::new();
+    for task in 0..tasks {
+        let registry = Arc::clone(&driver.registry);
+        writers.push(Box::pin(write_repeatedly(registry, task, times)));
+    }
+    run_writers(&driver.runtime, writers)
 }
 
 /// Deletes a key or a prefix, and returns the number of deleted keys. Records the revision unless

@@ -1,6 +1,6 @@
 //! Lets several watches wait at the same time, to find an event that wakes too few of them.
 
-use std::rc::Rc;
+use std::sync::Arc;
 
 use ex09_protocol::{Action, End, Event, Reply, Slot, Waited, read_in_task};
 use runner::aio::Boxed;
@@ -54,7 +54,7 @@ pub(super) fn await_event(driver: &mut Driver, slots: &[Slot], event: &Event, ca
 
     let mut calls: Vec<Boxed<'static, Output>> = Vec::new();
     if let Some(action) = call {
-        let registry = Rc::clone(&driver.registry);
+        let registry = Arc::clone(&driver.registry);
         let arguments = races::Arguments::of(driver);
         calls.push(Box::pin(async move {
             let outcome = races::perform(&registry, action, arguments).await;

@@ -4,7 +4,7 @@ use ex09_protocol::Action::{
     self, Compact, Create, Delete, DeleteAll, Deregister, Discover, Get, GetAll, GetBoth, GetPast, KeepAlive, Put,
     PutLeased, Register, Revoke, Swap, TxnLeased, Watch,
 };
-use ex09_protocol::{ConcurrentPuts, Reply, Response, Script, Service, Step, steps::*};
+use ex09_protocol::{Reply, Response, Script, Service, Step, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
 use proptest::prelude::*;
 use runner::Protocol;
@@ -151,7 +151,7 @@ pub fn concurrent_commits_are_delivered_in_order(property: &mut PropertyRunner<S
     }
 
     // A schedule does not control the tasks that a submission spawns to deliver events.
-    let stress = (3..6_u8, 100..250_u8).prop_map(|(tasks, times)| vec![concurrent_puts(tasks, times)]);
+    let stress = (3..6_u8, 100..250_u8).prop_map(|(tasks, times)| watch_concurrent_puts(tasks, times));
 
     let simple = [watch(W0, "/x".into()), write("/x".into(), 0), drain(W0)];
     require_progress(property, &simple, "R8: a watch delivers each event of its key.")
@@ -159,31 +159,67 @@ pub fn concurrent_commits_are_delivered_in_order(property: &mut PropertyRunner<S
         .and_then(|| property.cases(16).forall(stress, delivers_writes_in_order))
 }
 
+/// Returns a script in which `tasks` write on several threads, and a watch of their keys is read.
+fn watch_concurrent_puts(tasks: u8, times: u8) -> Vec<Step> {
+    /// More events than the tasks cause.
+    const BUFFER: u16 = 4096;
+
+    vec![
+        use_threads(BUFFER),
+        watch_prefix(W0, "/".into()),
+        concurrent_puts(tasks, times),
+        drain_mod_revisions(W0),
+    ]
+}
+
 /// The property that concurrent writes have distinct revisions, and that a watch delivers them in
 /// that order without a gap. The watch lags, so it may end early.
 fn delivers_writes_in_order(case: &Case<'_, Script>) -> Result<(), Violation> {
-    let rule = "R12: watchers see concurrent commits once each, in revision order.";
-    let is_increasing = |revisions: &[u64]| revisions.is_sorted_by(|earlier, later| earlier < later);
-
+    let mut written: &[u64] = &[];
     for (at, _, response) in case.steps() {
-        let Response::concurrent_puts(ConcurrentPuts { written, delivered }) = response else {
-            continue;
+        match response {
+            Response::concurrent_puts(revisions) => {
+                require_distinct_revisions(at, revisions)?;
+                written = revisions;
+            }
+            Response::drain_mod_revisions(delivered) => require_events_in_order(at, written, delivered)?,
+            _ => {}
+        }
+    }
+    Ok(())
+}
+
+/// Requires that each of the concurrent writes of the step `at` has a revision of its own. The
+/// `revisions` are sorted, and 0 stands for an error.
+fn require_distinct_revisions(at: usize, revisions: &[u64]) -> Result<(), Violation> {
+    let rule = "R12: each concurrent write is a commit of its own. Look for a race: taking a revision and \
+                storing the write must be one step.";
+
+    for pair in revisions.windows(2) {
+        let actual = match *pair {
+            [0, 0] => "several writes fail, or have revision 0".to_owned(),
+            [revision, next] if revision == next => format!("two writes have revision {revision}"),
+            _ => continue,
         };
+        return Err(Violation::new(at, "a new revision for each write", actual).rule(rule));
+    }
+    Ok(())
+}
 
-        ensure!(
-            is_increasing(written),
-            Violation::new(at, "a new revision for each write", "two writes share a revision").rule(rule)
-        );
-        ensure!(
-            is_increasing(delivered),
-            Violation::new(at, "strictly increasing revisions", "a repeated or decreasing revision").rule(rule)
-        );
+/// Requires that the revisions `delivered` in the step `at` are the first of those `written`.
+fn require_events_in_order(at: usize, written: &[u64], delivered: &[u64]) -> Result<(), Violation> {
+    let rule = "R12: watchers see concurrent commits once each, in revision order. Look for a race: an event \
+                that is sent after the lock is released, or by a task of its own, can overtake another.";
 
-        let expected = format!("one event for each of the {} writes", written.len());
-        ensure!(
-            written.starts_with(delivered),
-            Violation::new(at, expected, "missing or extra events").rule(rule)
-        );
+    for (index, revision) in delivered.iter().enumerate() {
+        let number = index + 1;
+        let expected = match written.get(index) {
+            Some(due) if due == revision => continue,
+            Some(due) => format!("event number {number} has revision {due}"),
+            None => format!("only {} events, one for each write", written.len()),
+        };
+        let actual = format!("event number {number} has revision {revision}");
+        return Err(Violation::new(at, expected, actual).rule(rule));
     }
     Ok(())
 }

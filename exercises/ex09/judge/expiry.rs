@@ -11,14 +11,21 @@ use runner::Protocol;
 
 use crate::judge::generators::key;
 use crate::judge::safety::{is_refusal, read_all, read_all_at, refusals, require_progress, safe};
-use crate::judge::{L0, L1, L2, ONE_HOUR, PAUSE_MS, SHORT_MS, W0, W1, W2, W3};
+use crate::judge::{L0, L1, L2, L3, ONE_HOUR, PAUSE_MS, SHORT_MS, W0, W1, W2, W3};
 
-/// The lease that expires first, unless the history revokes it.
+/// A short lease that is neither renewed nor revoked.
 const EARLY: Slot = L0;
-/// The lease that expires just after [`EARLY`].
+/// The lease that is granted just after [`EARLY`], so that both are due at once in every history.
 const LATE: Slot = L1;
 /// The lease that outlasts the script.
 const LASTING: Slot = L2;
+/// The short lease that a history may renew.
+const RENEWED: Slot = L3;
+/// The short lease that a history may revoke.
+const REVOKED: Slot = L3 + 1;
+
+/// The short leases of a history, in the order of their grants.
+const SHORT_LEASES: [Slot; 4] = [REVOKED, EARLY, LATE, RENEWED];
 
 /// The number of keys in a history.
 const KEYS: usize = 16;
@@ -30,6 +37,7 @@ const READ_AFTER_EXPIRY: Epilogue<Step> = Epilogue {
             await_expiry(),
             read_all(),
             keep_alive(LATE),
+            keep_alive(RENEWED),
             put_leased("/late".into(), 0, LATE),
             revoke(LASTING),
             read_all(),
@@ -87,7 +95,7 @@ impl Change {
 /// Generates the changes of one key: an attachment to a lease, and often a second change.
 fn changes_of_a_key() -> impl Strategy<Value = Vec<Change>> {
     let attachment = || {
-        let lease = || select(vec![EARLY, EARLY, LATE, LATE, LASTING]);
+        let lease = || select(vec![EARLY, LATE, RENEWED, REVOKED, LASTING]);
         prop_oneof![3 => lease().prop_map(Change::Attach), 1 => lease().prop_map(Change::AttachInTransaction)]
     };
     let detachment = select(vec![
@@ -106,19 +114,18 @@ fn changes_of_a_key() -> impl Strategy<Value = Vec<Change>> {
     (attachment(), later_changes).prop_map(|(first, later)| [vec![first], later].concat())
 }
 
-/// Generates histories in which keys move between three leases. Each history starts with `setup`,
+/// Generates histories in which keys move between five leases. Each history starts with `setup`,
 /// has the moments 1 and 2 as its first and last write, and ends before any lease expires.
 fn histories(setup: Vec<Step>) -> impl Strategy<Value = Vec<Step>> {
-    let parts = (vec(changes_of_a_key(), KEYS), weighted(0.3), weighted(0.3));
-    parts.prop_map(move |(keys, renews_late, revokes_early)| {
+    let parts = (vec(changes_of_a_key(), KEYS), weighted(0.5), weighted(0.5));
+    parts.prop_map(move |(keys, renews, revokes)| {
         let mut steps = vec![limit_leases(0)];
         steps.extend(setup.clone());
         steps.push(write("/0".into(), 0));
-        steps.extend([
-            grant(LASTING, ONE_HOUR),
-            grant_short(EARLY, SHORT_MS),
-            grant_short(LATE, SHORT_MS),
-        ]);
+        steps.push(grant(LASTING, ONE_HOUR));
+        for slot in SHORT_LEASES {
+            steps.push(grant_short(slot, SHORT_MS));
+        }
 
         for (letter, changes) in ('a'..).zip(keys) {
             for change in changes {
@@ -127,11 +134,11 @@ fn histories(setup: Vec<Step>) -> impl Strategy<Value = Vec<Step>> {
         }
 
         // A renewal or a revocation may leave an outdated timer behind.
-        if renews_late {
-            steps.push(keep_alive(LATE));
+        if renews {
+            steps.push(keep_alive(RENEWED));
         }
-        if revokes_early {
-            steps.push(revoke(EARLY));
+        if revokes {
+            steps.push(revoke(REVOKED));
         }
         steps.push(write("/1".into(), 0));
         steps

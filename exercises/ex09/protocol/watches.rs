@@ -64,15 +64,6 @@ pub struct ResponseRevisions {
     pub latest_put: u64,
 }
 
-/// The revisions of writes on several threads.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct ConcurrentPuts {
-    /// The revisions that `put` returned, sorted. 0 stands for an error.
-    pub written: Vec<u64>,
-    /// The revisions of the events that a watch delivered, in their order of arrival.
-    pub delivered: Vec<u64>,
-}
-
 /// Returns the key and value of a *mark*: a write that a watch must deliver after all earlier
 /// writes. For a prefix, the key holds the mark's number. For a single key, the value does.
 pub fn mark(watched: &str, is_prefix: bool, number: u32) -> (String, Vec<u8>) {
