@@ -13,7 +13,6 @@ use runner::collections::VecSet;
 use runner::sorting::sort;
 use slots::Slots;
 use std::hash::{Hash, Hasher};
-use std::mem;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use values::{datum_of, value_of};
 
@@ -434,25 +433,6 @@ impl Library for Driver {
             .get_or_create(slot, Automerge::new)
             .get(&key)
             .map(datum_of)
-    }
-
-    fn document_relay(&mut self, rounds: u16) -> u16 {
-        let mut writer = Automerge::new();
-        let mut reader = Automerge::new();
-
-        let mut rounds_won = 0;
-        for round in 0..rounds {
-            mem::swap(&mut writer, &mut reader);
-            let number = i64::from(round);
-            writer.put("x", Value::Int(number));
-            reader.merge(&writer);
-
-            let shows_the_write = matches!(reader.get("x"), Some(Value::Int(shown)) if *shown == number);
-            if shows_the_write {
-                rounds_won += 1;
-            }
-        }
-        rounds_won
     }
 
     fn document_merge(&mut self, slot: Slot, other: Slot) {

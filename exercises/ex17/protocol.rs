@@ -331,10 +331,6 @@ runner::protocol! {
         fn document_hold(slot: Slot, key: String, value: Datum) => { format!("d{slot}.put({key:?}, {});", value.render()) };
         /// Reads any value.
         fn document_held(slot: Slot, key: String) -> Option<Datum> => "d{slot}.get({key:?})";
-        /// Two documents take turns to write, and the other one merges. Returns the number of
-        /// rounds in which the write won.
-        fn document_relay(rounds: u16) -> u16 =>
-            "let mut d = [Automerge::new(), Automerge::new()]; (0..{rounds}).filter(|i| {{ d.swap(0, 1); let [a, b] = &mut d; a.put(\"x\", Value::Int(*i)); b.merge(a); matches!(b.get(\"x\"), Some(Value::Int(n)) if n == i) }}).count()";
         /// Merges the state in `other` into `slot`.
         fn document_merge(slot: Slot, other: Slot) => { render_merge('d', *slot, *other) };
         /// Clones the state in `slot` into the read-only slot `copy`.

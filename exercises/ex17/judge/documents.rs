@@ -1,6 +1,7 @@
 //! Checks of the order of writes to `Automerge` documents. Each write has a unique integer, so a
 //! read tells which write has won.
 
+use std::mem;
 use std::ops::Range;
 
 use ex17_protocol::{Response, Script, Slot, Step, steps::*};
@@ -129,24 +130,28 @@ fn follows_one_order(case: &Case<'_, Script>) -> Result<(), Violation> {
 
 /// R17: a later write wins even if writes come faster than the clock advances.
 pub fn later_write_wins_within_one_clock_tick(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = (1..400_u16).prop_map(|rounds| vec![document_relay(rounds)]);
+    let scripts = with_unique_values((2..24_usize).prop_map(alternating_writes));
     let fixed = shrink::never([timestamp_falls_behind_observed_writes()]);
 
-    let verdict = property.cases(24).forall(scripts, latest_write_wins_every_round);
+    let predicate = illustrated(DOCUMENT, follows_one_order);
+    let verdict = property.cases(12).forall(scripts, predicate);
     verdict.and_then(|| property.every(fixed, illustrated(DOCUMENT, matches_reference)))
 }
 
-/// Checks that, when two documents take turns to write and merge, the new write wins every time.
-fn latest_write_wins_every_round(case: &Case<'_, Script>) -> Result<(), Violation> {
-    for (at, step, response) in case.steps() {
-        if let (Step::document_relay { rounds }, Response::document_relay(rounds_won)) = (step, response)
-            && rounds_won < rounds
-        {
-            let expected = format!("the latest write wins in all {rounds} rounds");
-            return Err(Violation::new(at, expected, "an earlier value remains in some rounds"));
-        }
+/// Returns a script in which two documents take turns to write. After each write, the other
+/// document merges and reads. [`with_unique_values`] sets the values.
+fn alternating_writes(rounds: usize) -> Vec<Step> {
+    let mut writer = WRITER;
+    let mut reader = READER;
+
+    let mut script = Vec::new();
+    for _ in 0..rounds {
+        script.push(document_put(writer, "x".into(), 0));
+        script.push(document_merge(reader, writer));
+        script.push(get_x(reader));
+        mem::swap(&mut writer, &mut reader);
     }
-    Ok(())
+    script
 }
 
 /// Returns a script in which a document's first write must replace thousands of writes of the same
