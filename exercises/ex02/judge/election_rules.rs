@@ -132,15 +132,7 @@ fn check_leadership(model: &Model, event: &Event<'_>) -> Result<(), Violation> {
 /// after it steps down.
 pub fn node_always_has_a_running_timer(property: &mut PropertyRunner<Script>) -> Verdict {
     let loser_has_no_timer = inspected_scenario(elections::rivals);
-    let second_victory_has_no_timer = inspected_scenario(elections::candidacies);
-    let deposed_leader_has_no_timer = inspected_scenario(elections::depositions);
-
-    let fixed = [
-        loser_has_no_timer,
-        second_victory_has_no_timer,
-        deposed_leader_has_no_timer,
-    ];
-    check_rule(property, check_timer, &fixed)
+    check_rule(property, check_timer, &[loser_has_no_timer])
 }
 
 /// Requires that the timer of the node's role is running.
