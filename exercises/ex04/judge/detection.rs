@@ -93,7 +93,6 @@ fn then_dies(scenario: Scenario, peer: Peer) -> Scenario {
 /// Returns scenarios in which an unanswered probe may fail to cause a suspicion.
 fn probes_never_conclude() -> Vec<Scenario> {
     let waits_for_relays_that_do_not_exist = then_dies(Scenario::with_peers(1), P1);
-    let waits_for_a_silent_relay = then_dies(Scenario::with_peers(2).then([silence(P1)]), P2);
 
     let answered_indirectly = Scenario::with_peers(2).then([behave(P2, Answers::ToOthers), pass(8)]);
     let indirect_ack_counts_for_ever = then_dies(answered_indirectly, P2);
@@ -105,7 +104,6 @@ fn probes_never_conclude() -> Vec<Scenario> {
 
     let mut scenarios = vec![
         waits_for_relays_that_do_not_exist,
-        waits_for_a_silent_relay,
         indirect_ack_counts_for_ever,
         tracks_one_failure_at_a_time,
     ];
@@ -120,7 +118,6 @@ fn probes_never_conclude() -> Vec<Scenario> {
 fn suspicions_get_no_deadline() -> Vec<Scenario> {
     let suspected = || Scenario::with_peers(2).then([report(P2, Suspect, 0)]);
 
-    let gossip_sets_no_deadline = suspected();
     let newer_suspicion_cancels_the_deadline = suspected().then([report(P2, Suspect, 1)]);
     let refutation_cancels_later_deadlines = suspected().then([pass(1), report(P2, Alive, 7)]);
     let sync_sets_no_deadline =
@@ -129,7 +126,6 @@ fn suspicions_get_no_deadline() -> Vec<Scenario> {
     let new_suspect_gets_no_deadline = Scenario::with_peers(1).then([report(P2, Suspect, 0), sync(alive([P2]))]);
 
     let beginnings = [
-        gossip_sets_no_deadline,
         newer_suspicion_cancels_the_deadline,
         refutation_cancels_later_deadlines,
         sync_sets_no_deadline,

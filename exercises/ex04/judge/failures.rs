@@ -237,7 +237,7 @@ pub fn indirect_ack_prevents_suspicion(property: &mut PropertyRunner<Script>) ->
 
 /// Returns scenarios in which p1 answers only through few or many relays. A suspicion counts even if
 /// it is lifted within the round.
-pub fn indirect_ack_is_ignored() -> Vec<Scenario> {
+fn indirect_ack_is_ignored() -> Vec<Scenario> {
     let mut scenarios = Vec::new();
     for peers in [2, 3, 5] {
         let scenario = Scenario::with_peers(peers).then([pass(1), behave(P1, Answers::ToOthers)]);

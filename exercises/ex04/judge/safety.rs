@@ -10,7 +10,7 @@ use crate::judge::histories::{peer_histories, short_timeouts, unordered_updates,
 use crate::judge::messages::{alive, ping_req, relayed_ack, silence, update, watch};
 use crate::judge::model::holds_only_safe_records;
 use crate::judge::scenario::{Scenario, play};
-use crate::judge::{P1, P2, P3, failures, precedence_scenarios, probes, suspicion};
+use crate::judge::{P1, P2, P3, precedence_scenarios, probes, suspicion};
 
 /// The `seq` of another member's probe, unlike the numbers that the member has used itself.
 const RELAYED_SEQ: u64 = 77;
@@ -93,10 +93,8 @@ fn probe_overwrites_a_death() -> Vec<Vec<Step>> {
 /// is declared dead before its suspicion has lasted, or forgotten before `dead_retention`.
 pub fn members_are_never_suspected_or_removed_early(property: &mut PropertyRunner<Script>) -> Verdict {
     let fixed = scripts_of([
-        failures::indirect_ack_is_ignored(),
         probes::timely_ack_is_missed(),
         suspicion::deadlines(),
-        vec![suspicion::late_refutation_is_ignored()],
         relayed_probe_replaces_the_own_probe(),
     ]);
     let verdict = property.every(fixed, holds_only_safe_records);

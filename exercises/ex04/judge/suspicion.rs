@@ -150,7 +150,7 @@ pub fn refutation_cancels_the_suspicion_timeout(property: &mut PropertyRunner<Sc
 }
 
 /// Returns a scenario in which p2 refutes a suspicion shortly before the deadline.
-pub fn late_refutation_is_ignored() -> Scenario {
+fn late_refutation_is_ignored() -> Scenario {
     Scenario::configured(2, |config| config.suspicion = 5)
         .then([pass(2), report(P2, Suspect, 0), pass(3), report(P2, Alive, 1), pass(16)])
         .lists(update(P2, Alive, 1))
