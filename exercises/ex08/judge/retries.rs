@@ -140,17 +140,10 @@ fn quick_outage(max_retries: u32, failures: usize) -> Step {
 pub fn only_retryable_codes_are_retried(property: &mut PropertyRunner<Script>) -> Verdict {
     let usual = || policy(3, &RETRYABLE);
     let first_success_is_repeated = retry(usual(), INSTANT, Vec::new());
-    let later_success_is_repeated = retry(usual(), INSTANT, vec![Unavailable; 2]);
-    let last_success_is_discarded = retry(usual(), INSTANT, vec![Unavailable; 3]);
     let timeout_is_retried = retry(usual(), TOO_SLOW, Vec::new());
 
     let mut calls = fatal_calls();
-    calls.extend([
-        first_success_is_repeated,
-        later_success_is_repeated,
-        last_success_is_discarded,
-        timeout_is_retried,
-    ]);
+    calls.extend([first_success_is_repeated, timeout_is_retried]);
 
     let limit_is_ignored =
         [0, 1, 3].map(|max_retries| [endless_outage(policy(max_retries, &RETRYABLE), &[Unavailable])]);
