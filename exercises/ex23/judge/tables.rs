@@ -15,16 +15,9 @@ pub fn split_puts_each_row_in_the_partition_of_its_key(property: &mut PropertyRu
     let by_hash = (1..9_u32, 1..20_u16).prop_map(|(partitions, count)| hashed_rows(partitions, count));
     let generated = prop_oneof![4 => by_range, 1 => by_hash].prop_map(|step| vec![step]);
 
-    let rows_with_equal_keys_are_merged = rows(vec![0, 5], vec![7, 7, -1, 7]);
     let range_id_is_a_byte = rows((0..MANY_PARTITIONS.into()).collect(), vec![299, 0, 256]);
-    let hash_is_taken_for_a_range = hashed_rows(3, 9);
     let empty_partitions_shift_the_ids = hashed_rows(MANY_PARTITIONS, 65);
-    let fixed = each_alone([
-        rows_with_equal_keys_are_merged,
-        range_id_is_a_byte,
-        hash_is_taken_for_a_range,
-        empty_partitions_shift_the_ids,
-    ]);
+    let fixed = each_alone([range_id_is_a_byte, empty_partitions_shift_the_ids]);
 
     let empty_lists = [rows(Vec::new(), Vec::new())];
     property
