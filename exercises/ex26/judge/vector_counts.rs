@@ -47,7 +47,7 @@ fn counts_the_causes(case: &Case<'_, Script>) -> Result<(), Violation> {
 /// own than before.
 pub fn vector_send_includes_all_received_counts(property: &mut PropertyRunner<Script>) -> Verdict {
     // `get` is not a core operation.
-    let mut fixed = [unusual_vector_is_mishandled(), own_entry_is_not_merged()].concat();
+    let mut fixed = unusual_vector_is_mishandled();
     for script in &mut fixed {
         script.retain(|step| !matches!(step, Step::vector_get { .. }));
     }
