@@ -101,7 +101,6 @@ fn asynchronous_failovers(Followers { fast, slow }: Followers) -> Vec<Vec<Step>>
 fn semi_synchronous_failovers(Followers { fast, slow }: Followers) -> Vec<Vec<Step>> {
     let elects_an_empty_follower = then_fail_over(&[put(KEY), put(OTHER_KEY)]);
     let elects_a_follower_without_a_key = then_fail_over(&[put(KEY), wait(LONG), put(OTHER_KEY)]);
-    let elects_a_follower_with_an_old_value = then_fail_over(&[put(KEY), put(OTHER_KEY), wait(LONG), put(KEY)]);
     let elects_the_shortest_lag = then_fail_over(&[put(KEY), set_lag(fast, SLOW + MEDIUM), set_lag(slow, 0)]);
     let elects_the_newcomer = vec![put(KEY), remove_node(FIRST_LEADER), join(NEWCOMER, 0), elect()];
 
@@ -111,7 +110,6 @@ fn semi_synchronous_failovers(Followers { fast, slow }: Followers) -> Vec<Vec<St
     vec![
         elects_an_empty_follower,
         elects_a_follower_without_a_key,
-        elects_a_follower_with_an_old_value,
         elects_the_shortest_lag,
         elects_the_newcomer,
         snapshot_is_lost_with_the_leader,

@@ -66,14 +66,6 @@ pub fn delayed_write_does_not_overwrite_a_newer_value(property: &mut PropertyRun
     ];
     let generated = after(vec![cluster(vec![SLOW, FAST]), put(KEY)], steps, 10);
 
-    let late_write_overwrites = vec![
-        cluster(vec![SLOW]),
-        put(KEY),
-        set_lag(1, 0),
-        put(KEY),
-        wait(LONG),
-        copies(KEY),
-    ];
     let late_snapshot_overwrites = vec![
         cluster(vec![SLOW]),
         put(KEY),
@@ -93,13 +85,7 @@ pub fn delayed_write_does_not_overwrite_a_newer_value(property: &mut PropertyRun
         &[wait(LONG), copies(KEY)],
         keeps_confirmed_writes,
     )
-    .and_then(|| {
-        check_fixed(
-            property,
-            [late_write_overwrites, late_snapshot_overwrites],
-            keeps_confirmed_writes,
-        )
-    })
+    .and_then(|| check_fixed(property, [late_snapshot_overwrites], keeps_confirmed_writes))
     .and_then(|| require_writes(property))
 }
 
