@@ -47,6 +47,13 @@ fn unchanged_cases_come_from_the_cache() {
     let more = verify();
     assert!(more.contains("7/7 mutants caught"), "{more}");
     assert!(more.ends_with("8 results from the cache"), "{more}");
+
+    // Without the reference no test can be proven, so a count of 0 would mislead.
+    let arguments = ["verify", "--quiet", "ex00", "--case", &unique, "--course"].map(AsRef::as_ref);
+    let selected = moulinette(arguments.into_iter().chain([course.path().as_os_str()])).stdout;
+    assert!(selected.contains("1/1 mutants caught"), "{selected}");
+    assert!(!selected.contains("proven"), "{selected}");
+    assert!(!selected.contains("complete test"), "{selected}");
 }
 
 #[test]

@@ -93,8 +93,9 @@ pub struct Verification {
     /// The results of the samples.
     pub samples: Tally,
     /// The number of mutants for which a student's report offers a `#[test]` that was shown to fail
-    /// on the mutant and to pass on the reference.
-    pub proven_tests: usize,
+    /// on the mutant and to pass on the reference. `None` if no test was tried, because the
+    /// reference is wrong or was not selected.
+    pub proven_tests: Option<usize>,
     /// The number of verified crates whose results came from the cache.
     pub cached: usize,
 }
@@ -158,7 +159,7 @@ pub async fn exercise(
 
     // 3. Make the further tests that rely on a correct reference. If selected, the reference is the
     //    case with the index `REFERENCE`.
-    let mut proven_tests = 0;
+    let mut proven_tests = None;
     let mut warnings: Vec<Warning> = Vec::new();
     let is_reference_right = plan.has_reference && outcomes[REFERENCE].is_right();
     if is_reference_right {
@@ -193,7 +194,7 @@ pub async fn exercise(
         };
         let mutants = plan.mutants.clone().map(subject).collect();
         let proof = written_tests::prove(grader, package, subject(REFERENCE), mutants).await?;
-        proven_tests = proof.proven;
+        proven_tests = Some(proof.proven);
         problems.extend(proof.problems);
     }
 

@@ -135,6 +135,8 @@ fn verify_exercises(
     }
 
     let mut is_valid = true;
+
+    // The number of mutants for which a test was tried.
     let mut mutants = 0;
 
     // The number of mutants whose report offers a Rust test that fails on the mutant and passes on
@@ -156,8 +158,10 @@ fn verify_exercises(
         let work = verify::exercise(grader, package, &catalog.rules, selection);
         let verification = session::run_interruptible(grader, work)??;
         is_valid &= verification.problems.is_empty();
-        mutants += verification.mutants.total;
-        proven_tests += verification.proven_tests;
+        if let Some(count) = verification.proven_tests {
+            mutants += verification.mutants.total;
+            proven_tests += count;
+        }
 
         output::print(&summarize(package, &verification, selection))?;
         print_notes(&grader.env.course, package)?;
@@ -192,7 +196,7 @@ fn verify_exercises(
     }
 
     // Print the share of mutants with a proven test, which is a test that fails on the mutant and
-    // passes on the reference. Nothing is printed if there were no mutants.
+    // passes on the reference. Nothing is printed if no mutant's test was tried.
     if let Some(percent) = (100 * proven_tests).checked_div(mutants) {
         output::print(&format!(
             "reports offer a complete test for {proven_tests} of {mutants} mutants ({percent} %)"
@@ -285,7 +289,9 @@ fn summarize(package: &Package, verification: &Verification, selection: Selectio
     // report offers a Rust test that fails on the mutant and passes on the reference.
     if verification.mutants.total > 0 {
         line += &format!("{} mutants caught, ", verification.mutants);
-        line += &format!("{} with a proven test, ", verification.proven_tests);
+        if let Some(count) = verification.proven_tests {
+            line += &format!("{count} with a proven test, ");
+        }
     }
 
     // Failing a critical check caps an exercise's points. The `cap_cases` are mutants that test
