@@ -1,13 +1,15 @@
 //! Compares builds of the grader on the `perfect` sample of every exercise, with their kits built.
 
+use std::slice;
+
 use clap::Args;
 
 use crate::clock::{self, Usage};
 use crate::comparison::{self, Results};
-use crate::program::Compared;
+use crate::program::{Compared, Program};
 use crate::stage::Stage;
 use crate::table::median;
-use crate::{Result, busy};
+use crate::{Result, print_table};
 
 #[derive(Args)]
 pub struct Whole {
@@ -19,47 +21,98 @@ pub struct Whole {
     /// The exercises to measure [default: all]
     #[arg(long = "exercise", value_name = "exNN")]
     exercises: Vec<String>,
+    /// Grade each exercise with a command of its own, and add up the times
+    #[arg(long)]
+    one_by_one: bool,
 }
 
 impl Whole {
-    /// Prints each round, and then the medians.
+    /// Prints the median times of each command, and then each program's total.
     pub fn run(&self) -> Result<()> {
         let stage = Stage::write(&crate::work()?, &self.exercises)?;
         let programs = self.programs.prepare(&stage.exercises)?;
-        let mut rounds = Vec::from_iter(
-            programs
-                .iter()
-                .map(|program| (program, Vec::new(), Vec::new())),
-        );
-        for round in 1..=self.runs {
-            let mut order = Vec::from_iter(&mut rounds);
-            if round % 2 == 0 {
-                order.reverse();
+
+        let selections: Vec<&[String]> = if self.one_by_one {
+            stage.exercises.iter().map(slice::from_ref).collect()
+        } else {
+            vec![&stage.exercises]
+        };
+
+        let mut totals: Vec<(Usage, Vec<Results>)> = Vec::new();
+        totals.resize_with(programs.len(), Default::default);
+        for exercises in selections {
+            let measurements = self.measure(&programs, &stage, exercises)?;
+
+            let mut line = exercises.join(" ");
+            for (measurement, (total, results)) in measurements.into_iter().zip(&mut totals) {
+                let used = median_usage(&measurement.usages);
+                line += &format!(" | {}", comparison::times(&used));
+                add_usage(total, &used);
+                results.extend(measurement.results);
             }
-            for (program, all, results) in order {
-                let mut grade = program.command(&comparison::GRADE);
-                grade.args(stage.exercises.iter().flat_map(|id| ["--exercise", id]));
-                let (used, card) = clock::run(grade.arg(stage.submission()))?;
-                let path = program.path.display();
-                let times = comparison::times(&used);
-                eprintln!("round {round}: {path}: {times}, load {}", busy());
-                all.push(used);
-                results.push(Results::parse(&card)?);
-            }
+            print_table(&format!("{line}\n"))?;
         }
-        let mut runs = Vec::new();
-        for (program, all, results) in rounds {
-            let median = |part: fn(&Usage) -> f64| median(all.iter().map(part).collect());
-            let used = Usage {
-                wall: median(|used| used.wall),
-                cpu: median(|used| used.cpu),
-                own_memory: median(|used| used.own_memory),
-                memory: median(|used| used.memory),
-                ..Usage::default()
-            };
-            runs.push((used, results));
-            comparison::print_last(program, &runs)?;
+
+        for (index, program) in programs.iter().enumerate() {
+            comparison::print_last(program, &totals[..=index])?;
         }
         Ok(())
     }
+
+    /// Grades `exercises` with each program in every round. Returns one measurement per program.
+    fn measure(
+        &self,
+        programs: &[Program],
+        stage: &Stage,
+        exercises: &[String],
+    ) -> Result<Vec<Measurement>> {
+        let mut measurements = Vec::new();
+        measurements.resize_with(programs.len(), Measurement::default);
+
+        for round in 0..self.runs {
+            // Alternate the order, so that a change of the host's load favours no program.
+            let mut order = Vec::from_iter(programs.iter().zip(&mut measurements));
+            if round % 2 == 1 {
+                order.reverse();
+            }
+
+            for (program, measurement) in order {
+                let mut grade = program.command(&comparison::GRADE);
+                grade.args(exercises.iter().flat_map(|id| ["--exercise", id]));
+                grade.arg(stage.submission());
+
+                let (used, scorecard) = clock::run(&mut grade)?;
+                measurement.usages.push(used);
+                measurement.results.push(Results::parse(&scorecard)?);
+            }
+        }
+        Ok(measurements)
+    }
+}
+
+/// The rounds of one command.
+#[derive(Default)]
+struct Measurement {
+    usages: Vec<Usage>,
+    results: Vec<Results>,
+}
+
+/// Returns the median of each figure.
+fn median_usage(usages: &[Usage]) -> Usage {
+    let median_of = |figure: fn(&Usage) -> f64| median(usages.iter().map(figure).collect());
+    Usage {
+        wall: median_of(|used| used.wall),
+        cpu: median_of(|used| used.cpu),
+        own_memory: median_of(|used| used.own_memory),
+        memory: median_of(|used| used.memory),
+        ..Usage::default()
+    }
+}
+
+/// Adds the times of a later command to `total`, which keeps the peak of the memory.
+fn add_usage(total: &mut Usage, used: &Usage) {
+    total.wall += used.wall;
+    total.cpu += used.cpu;
+    total.own_memory = total.own_memory.max(used.own_memory);
+    total.memory = total.memory.max(used.memory);
 }
