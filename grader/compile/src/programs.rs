@@ -17,7 +17,7 @@ use super::prebuilt;
 use super::reference::{self, is_reference};
 use super::runners::{BuiltRunners, Runners};
 use super::rustc::{
-    BuildError, Builder, Compilation, Emit, Executable, NotCompiled, Program, Purpose,
+    BuildError, Builder, Compilation, Crates, Emit, Executable, NotCompiled, Program, Purpose,
 };
 use super::scaffold::Parts;
 use super::suite::{self, Tests};
@@ -148,15 +148,6 @@ fn build_all(
             ..Programs::default()
         }
     };
-
-    // Add a note for each signature that the student has changed in a way that can fool a test.
-    if let Some(tests) = &programs.tests
-        && !is_reference(context, admitted)
-    {
-        let builder = context.builder(&tests.workdir);
-        let notes = interface::compare(context, &builder, &tests.crates)?;
-        programs.findings.extend(notes);
-    }
 
     // The build above has set `bench` if its runner can measure the budgets.
     if programs.bench.is_none() && needs(context, scope, CheckKind::Budget) {
@@ -306,7 +297,7 @@ pub(super) fn build_checks(
     } else {
         Emit::Metadata
     };
-    let (crates, findings) = match runner_builder.crates(admitted, emit)? {
+    let (crates, mut findings) = match runner_builder.crates(admitted, emit)? {
         Ok(built) => built,
         Err(rejected) => return Ok(Err(rejected)),
     };
@@ -314,9 +305,13 @@ pub(super) fn build_checks(
     // Cases need no test program, since they run a program among `crates`.
     let build_tests = || {
         if !needs_tests(context, scope) {
-            return Ok(BTreeMap::new());
+            return Ok((BTreeMap::new(), Vec::new()));
         }
-        suite::build(context, builder, admitted, &crates, &selected_tests)
+
+        // The runner takes longer to build than the tests, so the signatures are compared here.
+        let programs = suite::build(context, builder, admitted, &crates, &selected_tests)?;
+        let notes = compare_signatures(context, builder, admitted, &crates)?;
+        Ok((programs, notes))
     };
     let runners = Runners {
         context,
@@ -325,11 +320,13 @@ pub(super) fn build_checks(
         crates: &crates,
     };
     let built = runners.build_beside(has_hidden_checks, builds_bench, build_tests);
-    let (BuiltRunners { runner, bench }, programs) = match built {
+    let (BuiltRunners { runner, bench }, (programs, notes)) = match built {
         Ok(built) => built,
         Err(BuildError::Refused(findings)) => return Ok(Err(RunResults::Refused { findings })),
         Err(error) => return Err(error),
     };
+
+    findings.extend(notes);
 
     let mut compilations = Compilations::default();
     compilations.add(&crates.compilations, workdir);
@@ -355,6 +352,22 @@ pub(super) fn build_checks(
         own_files: own_files(admitted),
         compilations,
     }))
+}
+
+/// Returns a note for each signature that the student has changed in a way that can fool a test.
+/// An incremental build and a build for debugging give no mark, and so get no notes.
+fn compare_signatures(
+    context: &Context,
+    builder: &Builder<'_>,
+    admitted: &Admitted,
+    crates: &Crates,
+) -> Result<Vec<Finding>, BuildError> {
+    let is_ungraded = builder.incremental.is_some() || builder.has_debug_info;
+    if is_ungraded || is_reference(context, admitted) {
+        return Ok(Vec::new());
+    }
+
+    interface::compare(context, builder, crates)
 }
 
 impl Compilations {

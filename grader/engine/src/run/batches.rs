@@ -13,8 +13,9 @@ pub(super) const FAIL_FAST_BATCH: usize = 6;
 /// The number of public checks of one submission that can run at once.
 const PUBLIC_BATCHES: usize = 2;
 
-/// The most judges that check one submission at once.
-const MAX_HIDDEN_BATCHES: usize = 3;
+/// The most judges that check one submission at once. An odd number would leave one of two CPUs idle
+/// during the last batch.
+const MAX_HIDDEN_BATCHES: usize = 4;
 
 /// The most judges that check one submission at once if the exercise has a network. Such checks
 /// mostly sleep, so more of them can overlap.
