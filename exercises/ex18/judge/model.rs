@@ -11,6 +11,7 @@ mod history;
 mod kafka;
 mod kafka_exact;
 mod kafka_safety;
+mod kafka_state;
 mod nats;
 mod rabbit;
 mod redis;
@@ -20,7 +21,8 @@ use judge::Violation;
 
 use crate::judge::{Case, Mismatch};
 use history::Call;
-pub use kafka_exact::{reads_every_offset, respects_offsets};
+pub use kafka::{reads_every_offset, respects_offsets};
+use kafka_state::{Kafka, Rules};
 
 /// Returns the mismatch that `receiver` was not woken, although `payload` was there for it.
 fn not_woken(receiver: &str, payload: &str) -> Mismatch {
@@ -61,7 +63,7 @@ pub fn delivers_once(case: &Case<'_>) -> Result<(), Violation> {
 /// Applies `history` to the model of each system, and then requires that no message is left.
 fn replay(history: &[Call]) -> Result<(), Violation> {
     let mut models: [Box<dyn Model>; 4] = [
-        Box::new(kafka::Kafka::new(kafka::Rules::Safety)),
+        Box::new(Kafka::new(Rules::Safety)),
         Box::<nats::Nats>::default(),
         Box::<rabbit::Rabbit>::default(),
         Box::<redis::Redis>::default(),

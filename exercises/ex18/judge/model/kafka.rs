@@ -1,4 +1,4 @@
-//! The model of Kafka: the messages sent, the consumers, and the progress of each group.
+//! Applies each step to the model of Kafka.
 //!
 //! The model takes each message's partition from `send`. Its [`Rules`] decide which responses are
 //! wrong: `kafka_safety` has the rules of the critical checks, and `kafka_exact` those of the other
@@ -6,79 +6,42 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ex18_protocol::{Record, Reset, Response, Slot, Step, name};
+use ex18_protocol::{Record, Reset, Response, Slot, Step};
+use judge::Violation;
 
+use super::kafka_state::{Consumer, Group, Kafka, Rules, Sent, Topic, UNSPECIFIED_START};
 use super::{Call, Model, kafka_exact, kafka_safety};
-use crate::judge::Mismatch;
+use crate::judge::{Case, Mismatch};
 
-/// A start from which a group need not receive any message.
-pub const UNSPECIFIED_START: usize = usize::MAX;
-
-/// The demands on the responses.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Rules {
-    /// No message is lost, repeated, reordered or misdelivered.
-    Safety,
-    /// Offsets, starting positions and empty polls are exactly as in the statement.
-    Exact,
+/// The property that sends get consecutive offsets, and that each group reads them in order, once.
+pub fn respects_offsets(case: &Case<'_>) -> Result<(), Violation> {
+    replay(case)?;
+    Ok(())
 }
 
-/// The owner of a position.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Group {
-    Named(Slot),
-    /// A consumer without a group, by the index of the step that created it.
-    Alone(usize),
-}
-
-pub struct Consumer {
-    pub group: Group,
-    reset: Reset,
-    pub topics: BTreeSet<Slot>,
-    /// The topics of all the consumer's subscriptions so far.
-    pub topics_ever: BTreeSet<Slot>,
-}
-
-pub struct Topic {
-    pub partitions: i64,
-    /// The messages of each partition in order, by their index in [`Kafka::sent`].
-    logs: BTreeMap<i64, Vec<usize>>,
-}
-
-/// An accepted message.
-pub struct Sent {
-    pub topic: Slot,
-    pub key: Option<u8>,
-    /// The message, with the position that `send` returned.
-    pub record: Record,
-}
-
-/// The progress of a group in a topic. Messages are given by their index in [`Kafka::sent`].
-#[derive(Default)]
-pub struct Progress {
-    /// The first message that the group must receive.
-    pub start: usize,
-    /// The reset policy of the first member that subscribed.
-    pub first_reset: Option<Reset>,
-    /// Each received message, with the position that `poll` returned.
-    pub delivered: BTreeMap<usize, Record>,
-}
-
-impl Progress {
-    /// Returns whether the group has yet to receive the message with this `index`.
-    pub fn is_owed(&self, index: usize) -> bool {
-        index >= self.start && !self.delivered.contains_key(&index)
+/// Like [`respects_offsets`], but also requires that nothing is left unread. The script must end by
+/// draining all consumers.
+pub fn reads_every_offset(case: &Case<'_>) -> Result<(), Violation> {
+    let kafka = replay(case)?;
+    for consumer in kafka.consumers.values() {
+        if let Some(message) = kafka.unread_message(consumer) {
+            let last_step = case.steps().count().saturating_sub(1);
+            let expected = format!("a member of the group receives {message}");
+            return Err(Violation::new(last_step, expected, "every member gets None"));
+        }
     }
+    Ok(())
 }
 
-/// The state of the broker.
-pub struct Kafka {
-    rules: Rules,
-    pub topics: BTreeMap<Slot, Topic>,
-    pub sent: Vec<Sent>,
-    pub consumers: BTreeMap<Slot, Consumer>,
-    /// The progress by group and topic. It exists from the group's first subscription on.
-    pub progress: BTreeMap<(Group, Slot), Progress>,
+/// Checks each step of `case`, and returns the state at the end.
+fn replay(case: &Case<'_>) -> Result<Kafka, Violation> {
+    let mut kafka = Kafka::new(Rules::Exact);
+    for (at, step, response) in case.steps() {
+        kafka
+            .apply_step(at, step, response)
+            .map_err(|mismatch| mismatch.at(at))?;
+    }
+    Ok(kafka)
 }
 
 impl Model for Kafka {
@@ -97,16 +60,6 @@ impl Model for Kafka {
 }
 
 impl Kafka {
-    pub fn new(rules: Rules) -> Self {
-        Self {
-            rules,
-            topics: BTreeMap::new(),
-            sent: Vec::new(),
-            consumers: BTreeMap::new(),
-            progress: BTreeMap::new(),
-        }
-    }
-
     /// Applies the step with index `at`, and fails if its response breaks the rules.
     pub fn apply_step(&mut self, at: usize, step: &Step, response: &Response) -> Result<(), Mismatch> {
         match (step, response) {
@@ -154,23 +107,6 @@ impl Kafka {
             _ => {}
         }
         Ok(())
-    }
-
-    /// Returns the messages of a partition in order, by their index in [`Kafka::sent`].
-    pub fn log(&self, topic: Slot, partition: i64) -> &[usize] {
-        let log = self.topics.get(&topic).and_then(|topic| topic.logs.get(&partition));
-        log.map_or(&[], Vec::as_slice)
-    }
-
-    /// Describes the oldest message of the consumer's topics that its group has yet to receive.
-    pub fn unread_message(&self, consumer: &Consumer) -> Option<String> {
-        for (index, Sent { topic, record, .. }) in self.sent.iter().enumerate() {
-            let is_subscribed = consumer.topics.contains(topic);
-            if is_subscribed && self.progress[&(consumer.group, *topic)].is_owed(index) {
-                return Some(format!("{} of topic `{}`", record.message, name('t', *topic)));
-            }
-        }
-        None
     }
 
     /// Creates `topic` with this number of `partitions`, unless the topic exists.

@@ -5,41 +5,9 @@
 //! that the statement leaves open are not checked.
 
 use ex18_protocol::{Record, Reset, Slot, name};
-use judge::Violation;
 
-use super::kafka::{Consumer, Kafka, Progress, Rules, UNSPECIFIED_START};
-use crate::judge::{Case, Mismatch};
-
-/// The property that sends get consecutive offsets, and that each group reads them in order, once.
-pub fn respects_offsets(case: &Case<'_>) -> Result<(), Violation> {
-    replay(case)?;
-    Ok(())
-}
-
-/// Like [`respects_offsets`], but also requires that nothing is left unread. The script must end by
-/// draining all consumers.
-pub fn reads_every_offset(case: &Case<'_>) -> Result<(), Violation> {
-    let kafka = replay(case)?;
-    for consumer in kafka.consumers.values() {
-        if let Some(message) = kafka.unread_message(consumer) {
-            let last_step = case.steps().count().saturating_sub(1);
-            let expected = format!("a member of the group receives {message}");
-            return Err(Violation::new(last_step, expected, "every member gets None"));
-        }
-    }
-    Ok(())
-}
-
-/// Checks each step of `case`, and returns the state at the end.
-fn replay(case: &Case<'_>) -> Result<Kafka, Violation> {
-    let mut kafka = Kafka::new(Rules::Exact);
-    for (at, step, response) in case.steps() {
-        kafka
-            .apply_step(at, step, response)
-            .map_err(|mismatch| mismatch.at(at))?;
-    }
-    Ok(kafka)
-}
+use super::kafka_state::{Consumer, Kafka, Progress, UNSPECIFIED_START};
+use crate::judge::Mismatch;
 
 /// Checks that the `result` of a `send` is the end of an existing partition of `topic`.
 pub fn check_send(kafka: &Kafka, topic: Slot, result: Option<&Record>) -> Result<(), Mismatch> {

@@ -5,7 +5,7 @@
 
 use ex18_protocol::{Record, Slot};
 
-use super::kafka::{Kafka, Progress, Sent};
+use super::kafka_state::{Kafka, Progress, Sent};
 use crate::judge::Mismatch;
 
 /// Checks the `result` of a `send`. Fails if the key went to another partition before.
