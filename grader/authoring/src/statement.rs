@@ -125,6 +125,9 @@ fn test_notes(package: &Package) -> Vec<String> {
     if suite.public_case_files().next().is_some() {
         notes.push(tr!("public-cases"));
     }
+    if let Some(tolerance) = package.exercise.cases.tolerance {
+        notes.push(tr!("cases-tolerance", tolerance = tolerance.to_string()));
+    }
     if secret_count > 0 {
         notes.push(tr!("secret-tests", count = secret_count));
     }

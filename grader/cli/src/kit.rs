@@ -48,10 +48,10 @@ pub(super) fn run(action: &KitAction, common: &Common) -> Result<Exit, CliError>
             let catalog = selection::catalog(&course, &named.ids(), common)?;
             let (env, built) = build(course, &catalog, common)?;
             let directory = directory(&env.course, &env.kit).display();
-            format!(
-                "the kit of {} exercises is complete: {directory}",
-                built.len()
-            )
+            match built.len() {
+                1 => format!("the kit of 1 exercise is complete: {directory}"),
+                count => format!("the kit of {count} exercises is complete: {directory}"),
+            }
         }
         KitAction::Status => status(&course, common)?,
         KitAction::Prune => {

@@ -94,13 +94,14 @@ fn assigned_exercises(
             .iter()
             .map(|assignment| assignment.name.as_str())
             .collect();
+        // Students get this message too, and have no file of rubrics to look at.
         let defined = if names.is_empty() {
-            "none".to_owned()
+            format!("`{file}` defines none")
         } else {
-            names.join(", ")
+            format!("the course has {}", names.join(", "))
         };
         return Err(CliError::Usage(format!(
-            "unknown assignment `{name}`; `{file}` defines {defined}"
+            "unknown assignment `{name}`; {defined}"
         )));
     };
 

@@ -100,7 +100,7 @@ pub(super) fn run(args: &VerifyArgs, common: &Common) -> Result<Exit, CliError> 
 
     if !grader.env.course.has_samples() {
         let reason = match common.course {
-            Some(_) => "the course has none in `tests/submissions`",
+            Some(_) => "samples are optional, and the course has none in `tests/submissions`",
             None => super::sample::NO_SAMPLES,
         };
         output::print(&format!("no samples were checked: {reason}"))?;

@@ -59,8 +59,10 @@ impl Materials {
                 &package.key
             };
             keys.insert(id.clone(), key.clone());
-            statements.insert(id.clone(), render_statement(package));
-            starters.insert(id.clone(), read_starter(course, package));
+
+            let statement = render_statement(package);
+            starters.insert(id.clone(), read_starter(course, package, &statement));
+            statements.insert(id.clone(), statement);
         }
 
         Ok(Self {
@@ -133,8 +135,9 @@ pub(super) fn digest_lines(text: &str) -> String {
     digests
 }
 
-/// Reads the starter of an exercise, with the course's tests, which uploads often contain.
-fn read_starter(course: &Course, package: &Package) -> Starter {
+/// Reads the starter of an exercise, with the other files that `init` writes into the exercise's
+/// folder and that uploads often contain: the tests, the public cases and the `statement`.
+fn read_starter(course: &Course, package: &Package, statement: &str) -> Starter {
     let exercise = &package.exercise.id;
     let mut original = course.texts(&format!("reference/{exercise}"));
     original.retain(|path, _| path.starts_with("tests/"));
@@ -147,6 +150,11 @@ fn read_starter(course: &Course, package: &Package) -> Starter {
         original.insert("tests/spec.rs".to_owned(), spec.into_owned());
     }
     original.extend(course.texts(&format!("templates/{exercise}")));
+
+    for (path, bytes) in suite.public_case_files() {
+        original.insert(path, String::from_utf8_lossy(bytes).into_owned());
+    }
+    original.insert("STATEMENT.md".to_owned(), statement.to_owned());
 
     let mut starter = Starter::new();
     for language in Language::ALL {

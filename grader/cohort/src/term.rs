@@ -130,8 +130,8 @@ impl Term {
     }
 
     /// Returns a text that lists the weights, how many lowest marks are dropped, and the free late
-    /// days. For example: "Weights: a1 1, a2 2. Lowest marks dropped: 0. Free late days: 3." If the
-    /// term has categories, the text has a line for each category.
+    /// days. For example: "Parts: a1 (weight 1), a2 (weight 2). Lowest marks dropped: 0. Free late
+    /// days: 3." If the term has categories, the text has a line for each category.
     pub fn describe(&self) -> String {
         let term = &self.rules.term;
         let mut free_days = format!("Free late days: {}", term.free_late_days);
@@ -146,7 +146,7 @@ impl Term {
             let mut weights = Vec::new();
             for part in self.parts() {
                 if part.category == category.name {
-                    weights.push(format!("{} {}", part.name, part.weight.number()));
+                    weights.push(format!("{} (weight {})", part.name, part.weight.number()));
                 }
             }
             if weights.is_empty() {
@@ -154,7 +154,7 @@ impl Term {
             }
 
             let title = match category.name.as_str() {
-                "" => "Weights".to_owned(),
+                "" => "Parts".to_owned(),
                 name => format!("{name} (weight {})", category.weight.number()),
             };
             lines.push(format!(

@@ -139,7 +139,7 @@ fn totals(changes: &[MarkChange<'_>], class_size: usize) -> String {
 
     format!(
         "Changed: {} of {}. Higher: {higher}. Lower: {lower}. \
-         Now passing: {now_passing}. Now failing: {now_failing}.",
+         Newly passing: {now_passing}. Newly failing: {now_failing}.",
         changes.len(),
         view::count(class_size, "student")
     )
@@ -376,7 +376,7 @@ mod tests {
         b  50.00 -> 49.00 (-1.00), NOW FAILS
         c  60.00 -> no mark
         a  40.00 -> 55.00 (+15.00), NOW PASSES
-        Changed: 3 of 5 students. Higher: 1. Lower: 1. Now passing: 1. Now failing: 1.
+        Changed: 3 of 5 students. Higher: 1. Lower: 1. Newly passing: 1. Newly failing: 1.
         Mean: 60.00 -> 58.00 (-2.00)
         ");
     }

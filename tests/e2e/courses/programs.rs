@@ -309,6 +309,38 @@ fn each_comparison_accepts_other_right_outputs_and_no_wrong_ones() {
     assert!(!stderr.contains("InvalidDigit"), "{stderr}");
 }
 
+/// Returns a course whose program prints a number, with a public and a secret case.
+fn course_with_a_tolerance() -> Example {
+    let program = [("src/main.rs", "fn main() { println!(\"1.0\"); }")];
+    let course = course("cases.tolerance.absolute = 0.25", &program);
+
+    let cases = [("one.stdout", "1.1"), ("secret/two.stdout", "0.9")];
+    course.write("course/exercises/lists/cases", &cases);
+    course.write("uploads/example-student/lists", &program);
+    course
+}
+
+#[test]
+fn statement_gives_the_tolerance() {
+    let statement = course_with_a_tolerance().run("show lists").expect(0).stdout;
+
+    assert!(statement.contains("0.25"), "{statement}");
+}
+
+#[test]
+fn statement_and_public_cases_count_as_the_starter_in_marking() {
+    let course = course_with_a_tolerance();
+    course.run("cohort uploads --output class").expect(0);
+
+    let json = fs::read(course.path().join("class/materials.json")).expect("it was written");
+    let materials: serde_json::Value = serde_json::from_slice(&json).expect("it is JSON");
+    let starter = &materials["starters"]["lists"];
+
+    assert!(starter["STATEMENT.md"].is_array(), "{starter}");
+    assert!(starter["cases/one.stdout"].is_array(), "{starter}");
+    assert!(!starter.to_string().contains("secret"), "{starter}");
+}
+
 #[test]
 #[ignore = "writes a handout"]
 fn program_without_tests_is_adopted_verified_and_published() {

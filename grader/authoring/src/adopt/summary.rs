@@ -6,7 +6,6 @@ use std::fmt;
 use super::counts::Counts;
 use super::differences::Differences;
 use super::new_exercise::{NewExercise, Notes};
-use moulinette_model::advise;
 use moulinette_model::ids::ExerciseId;
 
 /// The text that separates the summary's lines about one crate: a line break and an indentation.
@@ -172,7 +171,7 @@ impl Summary {
         if !self.settings.is_empty() {
             writeln!(
                 f,
-                "settings that the solutions need (SECURITY.md describes their risks)"
+                "settings that the solutions or their tests need (students' code gets them too)"
             )?;
         } else if !self.is_empty() {
             writeln!(f, "the solutions need no settings")?;
@@ -249,10 +248,9 @@ fn headline(exercise: &NewExercise, counts: &Counts) -> String {
 fn warnings(exercise: &NewExercise, counts: &Counts) -> Vec<String> {
     let mut warnings = exercise.failures.describe();
     if counts.lazy.as_ref().is_some_and(|lazy| lazy.has_full_marks) {
-        warnings.push(format!(
-            "the exercise is not valid while lazy work gets full marks; `{}` shows that work",
-            advise!("verify {}", exercise.name.id)
-        ));
+        let warning =
+            "the exercise is not valid while lazy work gets full marks; `verify` shows that work";
+        warnings.push(warning.to_owned());
     }
     if exercise.failures.skipped.len() > counts.tests {
         let warning = "most tests are skipped; make sure that this solution is the right one";

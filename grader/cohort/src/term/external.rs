@@ -28,6 +28,10 @@ pub(super) struct ExternalMarks {
 enum NoMark {
     #[error("has no row for this student; add one, with a mark, `absent` or `excused`")]
     NoRow,
+    #[error(
+        "has no row for this student, but the row of {label} fits nobody; give each row the `id` or the `email` that the class's grades.csv has"
+    )]
+    UnmatchedRow { label: String },
     #[error("has no row that is certainly this student's; leave one, with their `id`")]
     DoubtfulRow,
     #[error("has more cells than headings in line {line}; put quotes around a decimal comma")]
@@ -172,9 +176,11 @@ impl<'a> MarkFile<'a> {
         // For each person, find the index of their row in `lines`, or the reason why they have no
         // row. Then report the rows that nobody got.
         let line_by_person = match_people(people, &lines);
+        let mut first_unmatched = None;
         for (index, line) in lines.iter().enumerate() {
             let has_owner = line_by_person.iter().flatten().any(|&owned| owned == index);
             if !has_owner {
+                first_unmatched.get_or_insert_with(|| line.student.label());
                 let text = format!(
                     "the row of {} in `{}` is left out, because it fits no student of the classes with certainty",
                     line.student.label(),
@@ -187,7 +193,14 @@ impl<'a> MarkFile<'a> {
         // Convert the indices in `lines` into positions among all rows of the file.
         let mut positions = Vec::new();
         for line in line_by_person {
-            positions.push(line.map(|index| sheet_indices[index]));
+            positions.push(match (line, &first_unmatched) {
+                (Ok(index), _) => Ok(sheet_indices[index]),
+                // The student probably has a row, under another ID.
+                (Err(NoMark::NoRow), Some(label)) => Err(NoMark::UnmatchedRow {
+                    label: label.clone(),
+                }),
+                (Err(reason), _) => Err(reason),
+            });
         }
         Ok(Self {
             path,

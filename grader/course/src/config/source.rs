@@ -144,11 +144,7 @@ impl Source<'_> {
         let mut value = self.root.get_ref();
         let mut span = None;
         for key in path.split('.') {
-            let child = match key.parse::<usize>() {
-                Ok(index) if value.is_array() => value.get(index),
-                _ => value.get(key),
-            };
-            let Some(child) = child else {
+            let Some(child) = child(value, key) else {
                 break;
             };
 
@@ -232,6 +228,27 @@ impl Source<'_> {
         let fallback = format!("remove it; valid keys: `{}`", valid_keys.join("`, `"));
         let remedy = suggest(key, &valid_keys, &fallback);
         self.report(path, format!("unknown key `{key}`"), &remedy);
+
+        // The mistake is in the key, and not in its value.
+        if let Some(span) = self.key_span(path)
+            && let Some(problem) = self.problems.last_mut()
+        {
+            problem.location = Some(Location::of(self.text, span));
+        }
+    }
+
+    /// Returns the byte range in the file of the last key of `path`.
+    fn key_span(&self, path: &str) -> Option<Range<usize>> {
+        let mut parents = path.split('.');
+        let key = parents.next_back()?;
+
+        let mut value = self.root.get_ref();
+        for parent in parents {
+            value = child(value, parent)?.get_ref();
+        }
+
+        let (written_key, _) = value.as_table()?.get_key_value(key)?;
+        Some(written_key.span())
     }
 
     /// Records a problem at the byte range `span`. If the key there belongs in another table, the
@@ -249,6 +266,14 @@ impl Source<'_> {
             problem.location = Some(Location::of(self.text, span));
         }
         self.problems.push(problem);
+    }
+}
+
+/// Returns the element of a table or an array at `key`, which is an index for an array.
+fn child<'v, 't>(value: &'v DeValue<'t>, key: &str) -> Option<&'v Spanned<DeValue<'t>>> {
+    match key.parse::<usize>() {
+        Ok(index) if value.is_array() => value.get(index),
+        _ => value.get(key),
     }
 }
 

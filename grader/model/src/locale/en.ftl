@@ -437,6 +437,7 @@ checks-heading = Checks
 checks-without-requirement = Other checks
 ignored-tests = Tests with `#[ignore]` are graded too. Run them with `cargo test -- --include-ignored`.
 public-cases = Your program is run on the inputs in `cases/`. It must print the expected output, and exit with the expected status.
+cases-tolerance = Unless a case says otherwise, a number in the output may differ from the expected number by { $tolerance }.
 assigned-tests = The assignment { $name } counts only these tests: { $tests }.
 skipped-tests = `cargo test` runs these tests, but they are not graded:
 secret-tests =

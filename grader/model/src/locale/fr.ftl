@@ -445,6 +445,7 @@ checks-heading = Vérifications
 checks-without-requirement = Autres vérifications
 ignored-tests = Les tests marqués `#[ignore]` sont notés aussi. Lancez-les avec `cargo test -- --include-ignored`.
 public-cases = Votre programme est lancé sur les entrées de `cases/`. Il doit afficher la sortie attendue et se terminer avec le code attendu.
+cases-tolerance = Sauf indication contraire d'un cas, un nombre de la sortie peut s'écarter de { $tolerance } du nombre attendu.
 assigned-tests = Le devoir { $name } ne compte que ces tests : { $tests }.
 skipped-tests = `cargo test` lance ces tests, mais ils ne sont pas notés :
 secret-tests =

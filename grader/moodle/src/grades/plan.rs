@@ -69,7 +69,7 @@ impl Sender<'_> {
 
         let concerns = self.rows[&shown.user].list_concerns();
         if !concerns.is_empty() {
-            text += &format!("; not held back, but listed for attention as `{concerns}`");
+            text += &format!("; grades.csv lists this student as `{concerns}`");
         }
         text
     }

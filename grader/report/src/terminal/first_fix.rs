@@ -168,8 +168,22 @@ fn write_failure(
 
     if let Some(example) = &check.counterexample {
         let is_race = check.reason.as_ref().is_some_and(|it| !it.turns.is_empty());
-        write_calls(page, example, is_race);
+        let is_repetition = check
+            .reason
+            .as_ref()
+            .is_some_and(|it| is_whole_trace(&it.call, example));
+        if is_race || !is_repetition {
+            write_calls(page, example, is_race);
+        }
     }
+}
+
+/// Returns whether `call` has all the statements of `example`, as it does for a check in a
+/// `checks.rs` that has several statements.
+fn is_whole_trace(call: &str, example: &Counterexample) -> bool {
+    let steps = example.steps.iter();
+    let words_of_trace = steps.flat_map(|step| step.call.split_whitespace());
+    words_of_trace.eq(call.split_whitespace())
 }
 
 /// Writes the last calls of `example` that fit the summary. A race gets all its calls, because they

@@ -273,6 +273,23 @@ fn the_heading_explains_points_lost_without_a_failure() {
 }
 
 #[test]
+fn the_summary_does_not_repeat_a_call_of_several_statements() {
+    let mut card = student();
+    for check in &mut card.exercises[0].checks {
+        if let (Some(example), Some(reason)) = (&mut check.counterexample, &mut check.reason) {
+            example.steps.truncate(2);
+            example.steps[0].call = "let list = [1];".to_owned();
+            example.steps[1].call = "sum(&list)".to_owned();
+            reason.call = "let list = [1]; sum(&list)".to_owned();
+        }
+    }
+
+    let summary = render(&card, Format::Terminal);
+
+    assert_eq!(summary.matches("sum(&list)").count(), 1, "{summary}");
+}
+
+#[test]
 fn the_summary_shows_the_end_of_a_long_trace() {
     let mut card = student();
     for check in &mut card.exercises[0].checks {

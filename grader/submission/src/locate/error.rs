@@ -8,7 +8,7 @@ use std::path::PathBuf;
 pub enum LoadError {
     /// The given path does not exist or cannot be listed.
     #[error(
-        "cannot read the submission `{path}`: {source}; give a folder or archive that contains `ex00/`, `ex01/` ..."
+        "cannot read the submission `{path}`: {source}; give the folder or archive that has the exercises' folders"
     )]
     Unreadable {
         /// The path of the submission.

@@ -43,7 +43,10 @@ impl Study {
             summary.warnings.push(Warning::full_marks());
         } else if has_full_marks && !passes_all(starter) {
             let advice = warnings::describe_acceptance(FULL_MARKS, exercise);
-            let message = format!("lazy work gets full marks; strengthen the checks, or {advice}");
+            let message = format!(
+                "lazy work gets full marks; strengthen the checks (after editing adopted crates, \
+                 repeat `new course`), or {advice}"
+            );
             summary.problem = Some(Problem::new(format!("exercises/{}", exercise.id), message));
         }
         summary

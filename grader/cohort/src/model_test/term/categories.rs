@@ -92,6 +92,22 @@ fn unusable_external_mark_is_pending_for_that_student() {
 }
 
 #[test]
+fn student_without_a_row_is_told_of_rows_that_fit_nobody() {
+    let classes = [grade(RULES, "a", "", &[("ada", 15), ("bob", 15)])];
+    let read_page = |marks: &str| {
+        with_marks(&classes, marks)
+            .unwrap()
+            .read("class/index.html")
+    };
+
+    let other_id = read_page("id,mark\nbob,30\nlovelace,30");
+    assert!(other_id.contains("but the row of lovelace fits nobody"));
+
+    let no_row = read_page("id,mark\nbob,30");
+    assert!(no_row.contains("has no row for this student; add one"));
+}
+
+#[test]
 fn missing_parts_of_a_term_are_named() {
     let term = open([&grade(RULES, "a", "", &[("ada", 15)])]).unwrap();
     let ignored = remarks(&term, Concern::Ignored);
