@@ -37,6 +37,16 @@ pub struct Usage {
     pub split: Option<Split>,
 }
 
+impl Usage {
+    /// Adds the times of a later command, and keeps the peak of the memory.
+    pub fn add(&mut self, later: &Self) {
+        self.wall += later.wall;
+        self.cpu += later.cpu;
+        self.own_memory = self.own_memory.max(later.own_memory);
+        self.memory = self.memory.max(later.memory);
+    }
+}
+
 /// Runs a command and returns its usage and standard output. Fails if the command fails.
 pub fn run(command: &mut Command) -> Result<(Usage, Vec<u8>)> {
     let (used, output) = measure(command)?;

@@ -21,6 +21,17 @@ const CARGO_TIMEOUT: &str = "60";
 /// The exit status of `timeout` when it has stopped its command.
 const TIMED_OUT: i32 = 124;
 
+/// The number of students whom a program grades before the next program has its turn. A host's speed
+/// can change by a tenth while one program grades a whole class.
+const GROUP_SIZE: usize = 8;
+
+/// The students whom one command grades.
+struct Group {
+    /// The folder that holds the students' folders.
+    input: PathBuf,
+    students: Vec<PathBuf>,
+}
+
 #[derive(Args)]
 pub struct Cohort {
     #[command(flatten)]
@@ -40,27 +51,19 @@ pub struct Cohort {
 }
 
 impl Cohort {
-    /// Prints each measurement as soon as it is made.
+    /// Prints the times of each group, and then each program's total.
     pub fn run(&self) -> Result<()> {
         let stage = Stage::write(&crate::work()?, &self.exercises)?;
         let programs = self.programs.prepare(&self.exercises)?;
+
         // The class directories outlive the run, so that differing verdicts can be looked up.
         let work = stage.work.join("cohort");
         if work.exists() {
             fs::remove_dir_all(&work)?;
         }
-        let input = work.join("input");
-        let mut students = Vec::new();
-        for (folder, hangs) in class::generate(&stage, &input, self.students)? {
-            if hangs && !self.with_hangs {
-                fs::remove_dir_all(folder)?;
-            } else {
-                students.push(folder);
-            }
-        }
-        if students.is_empty() {
-            return Err("the class is empty; give more `--students`".into());
-        }
+        let groups = self.generate_groups(&stage, &work)?;
+        let students = Vec::from_iter(groups.iter().flat_map(|group| group.students.clone()));
+
         // A new seed rules out the results that an earlier run has cached.
         let seed = random_seed()?.to_string();
         let count = students.len();
@@ -70,28 +73,85 @@ impl Cohort {
             "{count} students, {exercises} exercises, {cpus} CPUs, seed {seed}, in {}\n",
             work.display()
         ))?;
-        let mut runs = Vec::new();
+
+        let totals = self.grade_groups(&programs, &groups, &seed)?;
         for (index, program) in programs.iter().enumerate() {
-            eprintln!("grading with {}, load {}", program.path.display(), busy());
-            let output = work.join(format!("class-{index}"));
-            let mut cohort = program.command(&["cohort", "--quiet", "--seed", &seed]);
-            cohort.args(self.exercises.iter().flat_map(|id| ["--exercise", id]));
-            let (used, _) = clock::run(cohort.arg(&input).arg("--output").arg(&output))?;
+            let (used, _) = &totals[index];
             let minutes = used.wall / 60.0 * 1000.0 / count as f64;
             let cpu_minutes = used.cpu / 60.0 * 1000.0 / count as f64;
-            runs.push((used, read_results(&output, &students)?));
-            comparison::print_last(program, &runs)?;
+            comparison::print_last(program, &totals[..=index])?;
             print_table(&format!(
                 "  1,000 students would take {minutes:.0} min, CPU {cpu_minutes:.0} min\n"
             ))?;
         }
+
         if !self.no_cargo {
             eprintln!("running `cargo test`, load {}", busy());
             let workspace = work.join("workspace");
             warm_up(&stage, &programs[0], &workspace)?;
-            self.compare_with_cargo(&workspace, &students, &runs[0].0)?;
+            self.compare_with_cargo(&workspace, &students, &totals[0].0)?;
         }
         Ok(())
+    }
+
+    /// Generates the class below `work`, and moves each student into the folder of a group.
+    fn generate_groups(&self, stage: &Stage, work: &Path) -> Result<Vec<Group>> {
+        let mut students = class::generate(stage, &work.join("generated"), self.students)?;
+        students.retain(|(_, hangs)| self.with_hangs || !hangs);
+        if students.is_empty() {
+            return Err("the class is empty; give more `--students`".into());
+        }
+
+        let mut groups = Vec::new();
+        for (number, members) in students.chunks(GROUP_SIZE).enumerate() {
+            let input = work.join(format!("group-{number}/input"));
+            fs::create_dir_all(&input)?;
+
+            let mut students = Vec::new();
+            for (folder, _) in members {
+                let student = input.join(folder.file_name().unwrap_or_default());
+                fs::rename(folder, &student)?;
+                students.push(student);
+            }
+            groups.push(Group { input, students });
+        }
+        Ok(groups)
+    }
+
+    /// Grades each group with every program. Returns the total usage and the results of each program.
+    fn grade_groups(
+        &self,
+        programs: &[Program],
+        groups: &[Group],
+        seed: &str,
+    ) -> Result<Vec<(Usage, Vec<Results>)>> {
+        let mut totals: Vec<(Usage, Vec<Results>)> = Vec::new();
+        totals.resize_with(programs.len(), Default::default);
+
+        for (number, group) in groups.iter().enumerate() {
+            // Alternate the order, so that a change of the host's speed favours no program.
+            let mut order = Vec::from_iter(programs.iter().enumerate());
+            if number % 2 == 1 {
+                order.reverse();
+            }
+
+            for (index, program) in order {
+                let output = group.input.with_file_name(format!("class-{index}"));
+                let mut cohort = program.command(&["cohort", "--quiet", "--seed", seed]);
+                cohort.args(self.exercises.iter().flat_map(|id| ["--exercise", id]));
+                cohort.arg(&group.input).arg("--output").arg(&output);
+
+                let (used, _) = clock::run(&mut cohort)?;
+                let path = program.path.display();
+                let times = comparison::times(&used);
+                print_table(&format!("group {number}, {path}: {times}\n"))?;
+
+                let (total, results) = &mut totals[index];
+                total.add(&used);
+                results.extend(read_results(&output, &group.students)?);
+            }
+        }
+        Ok(totals)
     }
 
     /// Runs the public tests of each student in turn, and prints the total.

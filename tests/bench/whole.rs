@@ -47,7 +47,7 @@ impl Whole {
             for (measurement, (total, results)) in measurements.into_iter().zip(&mut totals) {
                 let used = median_usage(&measurement.usages);
                 line += &format!(" | {}", comparison::times(&used));
-                add_usage(total, &used);
+                total.add(&used);
                 results.extend(measurement.results);
             }
             print_table(&format!("{line}\n"))?;
@@ -107,12 +107,4 @@ fn median_usage(usages: &[Usage]) -> Usage {
         memory: median_of(|used| used.memory),
         ..Usage::default()
     }
-}
-
-/// Adds the times of a later command to `total`, which keeps the peak of the memory.
-fn add_usage(total: &mut Usage, used: &Usage) {
-    total.wall += used.wall;
-    total.cpu += used.cpu;
-    total.own_memory = total.own_memory.max(used.own_memory);
-    total.memory = total.memory.max(used.memory);
 }
