@@ -211,6 +211,7 @@ def write_two_exercises(root):
 
     write_crate(root / "uploads/ada", TIDY)
     (root / "uploads/red/ANSWERS.md").write_text("Because a map has no order.\n")
+    (root / "uploads/red/rust-toolchain.toml").write_text('[toolchain]\nchannel = "stable"\n')
     rows = ["id,name,team,upload", "ada,Ada Example,,ada", "bob,Bob Example,red,red", "cleo,Cleo Example,red,red"]
     (root / "roster.csv").write_text("\n".join(rows) + "\n")
 

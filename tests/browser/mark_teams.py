@@ -57,6 +57,7 @@ class TwoExercises(mark.PageTest):
     def test_file_outside_the_exercises_is_shown_once(self):
         page = self.open_team(self.serve())
         expect(page.locator("#tabs button")).to_have_text(["depot/src/lib.rs", "stock/src/lib.rs", "ANSWERS.md"])
+        expect(page.locator("#listing")).to_contain_text("rust-toolchain.toml")
         self.comment(page, "Because", "Right.")
         self.saved(page)
         page.reload()

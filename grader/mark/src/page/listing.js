@@ -7,6 +7,8 @@ import { isOutside, state } from "./state.js";
 const CONTEXT = 3;
 /** Fewer lines than this are not worth a fold. */
 const MIN_FOLD = 4;
+/** Matches the path of a TOML file, of a lock file, and of a file or folder whose name starts with a dot. */
+const SETTINGS_FILE = /\.(toml|lock)$|\/\.[^./]/;
 const NOTE_LABELS = { error: "Error", warning: "Warning", lint: "Lint", panic: "Panic" };
 
 /** All lines in order, each `{ index, exercise, file, number, element, fold }`. `exercise` may be null. */
@@ -79,13 +81,22 @@ function renderOutside(contents) {
 }
 
 /**
- * Returns a section for each file, and a section that lists the files that were not kept. Unchanged
- * files of the starter get no tab.
+ * Returns whether a file gets a tab. Unchanged files of the starter get no tab, and neither do the
+ * settings of the student's workspace. The listing still shows these files.
  */
+function needsTab(file) {
+  if (file.notes.length > 0) return true;
+
+  const isWorkspaceSetting = isOutside(file.path) && SETTINGS_FILE.test(file.path);
+  const isChanged = file.is_starter.includes(false);
+  return isChanged && !isWorkspaceSetting;
+}
+
+/** Returns a section for each file, and a section that lists the files that were not kept. */
 function renderContents(exercise, { files, left_out }, prefix) {
   const sections = files.map((file) => {
     const section = renderFile(exercise, file);
-    if (file.is_starter.includes(false) || file.notes.length > 0) addTab(prefix + file.label, section);
+    if (needsTab(file)) addTab(prefix + file.label, section);
     return section;
   });
 
