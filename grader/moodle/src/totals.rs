@@ -7,14 +7,15 @@ use crate::grades::{Sender, Sending};
 use crate::memory::Memory;
 use crate::snapshot::Snapshot;
 use crate::{Connection, Log, SyncError};
-use moulinette_cohort::{Row, export, synced};
+use moulinette_cohort::{Row, Stage, export, synced};
 
 /// Lists the grades that the `rows` of the term in `dir` would give in the assignment of `moodle`.
 /// Sends the grades and the statements if `sending` says so.
 ///
 /// # Errors
 ///
-/// A fault that concerns one student is returned once all other students have their grades.
+/// Fails if the assignment has groups, blind marking or uploads. A fault that concerns one student
+/// is returned once all other students have their grades.
 pub fn send_totals(
     dir: &Path,
     mut moodle: Connection,
@@ -30,9 +31,12 @@ pub fn send_totals(
 
     let on_wait = || log("waiting for another run that sends these totals");
     let _lock = synced::lock(dir, on_wait)?;
+
+    // The address is recorded last, so that the instructor can correct a wrong address.
+    let mut snapshot = Snapshot::read(&mut moodle)?;
+    require_no_uploads(&snapshot, &moodle.settings.name)?;
     Memory::open(dir, &moodle.client.address)?;
 
-    let mut snapshot = Snapshot::read(&mut moodle)?;
     let participants = snapshot.participants(&moodle, &[]);
     let matched = export::match_rows(rows, &Vec::from_iter(participants.values().cloned()));
     for row in rows {
@@ -84,4 +88,18 @@ pub fn send_totals(
         }
     }
     outcome.fault.map_or(Ok(()), Err)
+}
+
+/// Fails if a student has uploaded work to the assignment with this `name`. The assignment's grades
+/// are then for that work, and totals must not take their place.
+fn require_no_uploads(snapshot: &Snapshot, name: &str) -> Result<(), SyncError> {
+    let mut submissions = snapshot.submissions.values();
+    if submissions.all(|submission| submission.stage() == Stage::Missing) {
+        return Ok(());
+    }
+
+    Err(SyncError::Refused(format!(
+        "students have uploaded work to \"{name}\", so no totals were sent; create an assignment for \
+         the totals, and give its address to `--moodle`"
+    )))
 }
