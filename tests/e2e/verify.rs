@@ -4,8 +4,11 @@ use std::fs;
 use std::hash::{BuildHasher, RandomState};
 use std::process::Command;
 
+use moulinette_authoring::verify::files::check_layout;
+use moulinette_course::catalog::Catalog;
+
 use crate::hostile::course;
-use crate::support::{Outcome, cache, finish, moulinette};
+use crate::support::{Outcome, assert_contains, cache, checkout, finish, moulinette};
 
 /// Returns a mutant whose merge adds the counters. `note` makes its source unique.
 fn mutant(note: &str) -> String {
@@ -20,6 +23,18 @@ replace = "/* {note} */ Some(mine) => *mine = mine.saturating_add(theirs.get()),
 caught_by = ["hidden/merge_takes_the_maximum_then_ticks"]
 "#
     )
+}
+
+#[test]
+fn misnamed_file_gets_the_closest_known_name() {
+    let mut course = checkout().clone();
+    course.insert("exercises/ex00/check.rs".to_owned(), String::new());
+    let id = "ex00".parse().expect("the ID is valid");
+    let catalog = Catalog::read(checkout(), &[id]).expect("the course is valid");
+
+    let package = catalog.packages.values().next().expect("ex00 exists");
+    let problems = format!("{:?}", check_layout(&course, package));
+    assert_contains(&problems, "is not used; did you mean `checks.rs`?");
 }
 
 #[test]

@@ -6,6 +6,7 @@ use super::{Problem, api, starter, translations};
 use crate::{samples, statement};
 use moulinette_course::Course;
 use moulinette_course::catalog::Package;
+use moulinette_course::config::suggest;
 use moulinette_model::language::Language;
 use moulinette_model::rules::CourseRules;
 
@@ -100,7 +101,8 @@ pub fn check_layout(course: &Course, package: &Package) -> Vec<Problem> {
             || OPTIONAL.contains(&name.as_str())
             || translations.contains(&path);
         if !is_used {
-            problems.push(Problem::new(path, "is not used; remove it"));
+            let remedy = suggest(&name, OPTIONAL, "rename it, or move it out of the exercise");
+            problems.push(Problem::new(path, format!("is not used; {remedy}")));
         }
     }
     problems
