@@ -222,6 +222,10 @@ impl<'a> Machine<'a> {
 }
 
 impl Host for Machine<'_> {
+    fn course(&self) -> &Course {
+        &self.course
+    }
+
     fn catalog(&mut self, class: &Class) -> Result<Arc<Catalog>, SyncError> {
         let state = &class.state;
         if let Some((known, catalog)) = &self.catalog

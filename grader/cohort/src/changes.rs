@@ -8,6 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::change::{CLASS, Change, MATCHED, ROSTER};
 use super::layout::ADJUSTMENTS;
 use super::{ClassState, Student, StudentId};
+use moulinette_course::Course;
 
 mod values;
 
@@ -55,6 +56,17 @@ pub(super) fn in_rubric(name: &str, old: &str, new: &str, class: &ClassState) ->
         &values::of_rubric(old, class),
         &values::of_rubric(new, class),
     )
+}
+
+/// Compares the rubrics that `class` was scored with to the rubrics of `course`, and returns the
+/// settings that differ.
+pub(crate) fn in_course(class: &ClassState, course: &Course) -> Vec<Change> {
+    let mut changes = Vec::new();
+    for (name, applied_text) in class.rubrics.files() {
+        let new_text = course.text(&format!("rubrics/{name}")).unwrap_or_default();
+        changes.extend(in_rubric(name, applied_text, &new_text, class));
+    }
+    changes
 }
 
 /// Returns the changes to the roster lines, uploads and submission times of the students who are in

@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use crate::SyncError;
 use moulinette_cohort::{Class, Upload};
+use moulinette_course::Course;
 use moulinette_course::catalog::Catalog;
 
 /// Receives one line of text for each event.
@@ -13,6 +14,9 @@ pub type Log<'a> = &'a dyn Fn(&str);
 
 /// The course, the grader and the clock of this machine.
 pub trait Host {
+    /// Returns the course with its present rubrics, which a class may not have applied yet.
+    fn course(&self) -> &Course;
+
     /// Returns the exercises of `class`, with the rubrics that the class has recorded.
     fn catalog(&mut self, class: &Class) -> Result<Arc<Catalog>, SyncError>;
 

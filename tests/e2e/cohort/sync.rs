@@ -57,10 +57,23 @@ fn upload_gets_its_report_and_then_its_grade() {
         "from Moodle",
     );
 
+    // No grade is sent while the marks lack an edit of the course's rubrics.
+    let rules = site.read("course/rubrics/course.toml");
+    let edited = rules.replace("pass_mark = 50", "pass_mark = 60");
+    site.write("course/rubrics/course.toml", edited);
+    let refused = run(&site, "sync class --sandbox auto --grades --apply").expect(2);
+    assert_contains(&refused.stderr, "pass_mark");
+    site.run("rescore class --apply").expect(0);
+
     run(&site, "sync class --sandbox auto --grades").expect(0);
     assert_eq!(moodle.site().users[&11].gradebook, None);
     run(&site, "sync class --sandbox auto --grades --apply").expect(0);
     assert_eq!(moodle.site().users[&11].gradebook, Some(20.0));
+
+    // Totals must not replace the grades for the students' work.
+    let mistaken = format!("term class -o term --apply --moodle {address}");
+    assert_contains(&run(&site, &mistaken).expect(2).stderr, "uploaded work");
+    assert_eq!(moodle.site().users[&12].gradebook, None);
 
     let totals = StandIn::start(testing::Site::new(2));
     run(

@@ -50,7 +50,7 @@ pub(super) fn resolve(
 
         // A class keeps its recorded marks, so report each edit of the rubrics that those marks do
         // not reflect. `remedy` tells the instructor how to bring the marks up to date.
-        let changes = find_unapplied_changes(graded, &course);
+        let changes = changes::in_course(&graded.class.state, &course);
         let remedy = describe_remedy(graded, &changes, &rules);
         notes.extend(report_unapplied_changes(graded, &changes, &remedy));
 
@@ -131,19 +131,6 @@ fn require_category(graded: &Graded, rules: &CourseRules) -> Result<(), TermErro
     Err(TermError::NoCategory {
         assignment: name.clone(),
     })
-}
-
-/// Compares the rubrics that the class was scored with to the rubrics of `course`, and returns the
-/// settings that differ.
-fn find_unapplied_changes(graded: &Graded, course: &Course) -> Vec<Change> {
-    let state = &graded.class.state;
-
-    let mut changes = Vec::new();
-    for (name, applied_text) in state.rubrics.files() {
-        let new_text = course.text(&format!("rubrics/{name}")).unwrap_or_default();
-        changes.extend(changes::in_rubric(name, applied_text, &new_text, state));
-    }
-    changes
 }
 
 /// Returns the advice on how to bring the class's marks up to date. `changes` are the settings that

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::{Exchange, Round};
 use crate::SyncError;
 use crate::grades::{Outcome, Sender, Sending};
-use moulinette_cohort::Reports;
+use moulinette_cohort::{Class, Reports};
 use moulinette_model::advise;
 
 impl Exchange<'_> {
@@ -21,12 +21,7 @@ impl Exchange<'_> {
         self.needs_page = true;
         let mut round = self.work(None)?;
 
-        if let Some(file) = round.class.unapplied_edits()?.first() {
-            return Err(SyncError::Refused(format!(
-                "your edits of `{file}` are not in the marks; run `{}` first",
-                advise!("rescore {} --apply", self.dir.display())
-            )));
-        }
+        self.require_applied_edits(&round.class)?;
 
         let outcome = self.run_sender(&round, sending)?;
         round.concerned = outcome.concerned;
@@ -40,6 +35,24 @@ impl Exchange<'_> {
             Some(fault) => Err(fault),
             None => Ok(()),
         }
+    }
+
+    /// Fails if the marks of `class` do not reflect an edit of the class's files, or of the course's
+    /// rubrics.
+    fn require_applied_edits(&self, class: &Class) -> Result<(), SyncError> {
+        let rescore = advise!("rescore {} --apply", self.dir.display());
+
+        if let Some(file) = class.unapplied_edits()?.first() {
+            return Err(SyncError::Refused(format!(
+                "your edits of `{file}` are not in the marks; run `{rescore}` first"
+            )));
+        }
+        if let Some(setting) = class.unapplied_settings(self.host.course()).first() {
+            return Err(SyncError::Refused(format!(
+                "the marks do not reflect your edit `{setting}`; run `{rescore}` first"
+            )));
+        }
+        Ok(())
     }
 
     /// Scores the class, and lists or sends its marks.

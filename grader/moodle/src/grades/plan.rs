@@ -69,7 +69,7 @@ impl Sender<'_> {
 
         let concerns = self.rows[&shown.user].list_concerns();
         if !concerns.is_empty() {
-            text += &format!("; grades.csv lists this student as `{concerns}`");
+            text += &format!("; the column `attention` of grades.csv has `{concerns}`");
         }
         text
     }

@@ -265,6 +265,10 @@ impl Fixture {
 }
 
 impl Host for Stub<'_> {
+    fn course(&self) -> &Course {
+        &COURSE
+    }
+
     fn catalog(&mut self, _: &Class) -> Result<Arc<Catalog>, SyncError> {
         Ok(Arc::clone(&CATALOG))
     }
