@@ -11,10 +11,9 @@ use ex05_protocol::{
     Answer, At, Contest, Epoch, Info, Locks, Refusal, Settings, Slot, Term, Timed, Token, WHOLE_MARGIN,
 };
 use runner::collections::VecMap;
-use runner::trace;
+use runner::{real_time, trace};
 use std::collections::BTreeMap;
 use std::mem;
-use std::thread::sleep;
 use std::time::{Duration, Instant};
 
 /// The service, guards and tokens of one script.
@@ -136,12 +135,12 @@ impl Locks for Driver {
         // The slack allows for clocks that count whole milliseconds.
         let slack = Duration::from_nanos(2 * At::SLACK.0);
         let end = last_end.unwrap_or_else(Instant::now) + slack;
-        sleep(end.saturating_duration_since(Instant::now()));
+        real_time::sleep(end.saturating_duration_since(Instant::now()));
         trace::note("short leases expire");
     }
 
     fn pause(&mut self, millis: u8) {
-        sleep(Duration::from_millis(u64::from(millis)));
+        real_time::sleep(Duration::from_millis(u64::from(millis)));
     }
 
     fn cleanup(&mut self) -> Timed<Vec<String>> {

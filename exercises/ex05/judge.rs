@@ -2,7 +2,7 @@
 //!
 //! Results are compared with a model rather than with the reference. Each step records the time
 //! before and after the call. A lease that ends between the two may count as held or expired, so
-//! load can hide a bug but cannot fail a correct submission.
+//! load cannot fail a correct submission. A stall could hide a bug, so a stalled script is repeated.
 //!
 //! Each check reports only violations of its own rules, and each fixed script is named after the
 //! mistake that it catches. `notes.md` lists the designs that must pass.

@@ -18,7 +18,7 @@ use ex06_protocol::{
 };
 use runner::collections::{VecMap, VecSet};
 use runner::sorting::sort;
-use runner::trace;
+use runner::{real_time, trace};
 use std::collections::HashMap;
 use std::time::{Duration, Instant};
 
@@ -372,8 +372,16 @@ impl Broker for Driver {
     }
 
     fn is_within(&mut self, millis: u64) -> bool {
+        let Some(start) = self.stopwatch else {
+            return false;
+        };
+
         let limit = Duration::from_millis(millis.saturating_sub(WAIT_MS));
-        self.stopwatch.is_some_and(|start| start.elapsed() < limit)
+        let is_in_time = start.elapsed() < limit;
+        if !is_in_time {
+            real_time::report_stall();
+        }
+        is_in_time
     }
 
     fn read_backlog(&mut self, messages: u32) -> Backlog {

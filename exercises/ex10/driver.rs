@@ -14,7 +14,7 @@ use ex10_protocol::{
 };
 use runner::aio::{Flavor, Runtime};
 use runner::schedule::{Raced, Schedule};
-use runner::trace;
+use runner::{real_time, trace};
 use std::any::Any;
 use std::cell::OnceCell;
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -82,10 +82,18 @@ impl Driver {
         Box::new(ChaosRunner::new(config, network, clock, registry))
     }
 
-    /// Returns whether the end of the latest partition is known, and is still to come.
+    /// Returns whether the end of the latest partition is known, and is still to come. Reports a
+    /// stall if the end has passed.
     fn is_before_expiry(&self) -> bool {
-        self.partition_end
-            .is_some_and(|end| Instant::now() + EXPIRY_SLACK < end)
+        let Some(end) = self.partition_end else {
+            return false;
+        };
+
+        let is_in_time = Instant::now() + EXPIRY_SLACK < end;
+        if !is_in_time {
+            real_time::report_stall();
+        }
+        is_in_time
     }
 
     /// Returns the script's runner, which is created with the default settings on first use.

@@ -5,6 +5,7 @@ use std::time::{Duration, Instant};
 use ex09::HealthCheckDef;
 use ex09_protocol::{DEADLINE_SLACK, Expiry, Lifetime, Service, ShortLease, Slot, poll_until};
 use runner::polling::INTERVAL;
+use runner::real_time;
 
 use super::{Driver, keys, leases, prefixes, services};
 
@@ -85,7 +86,11 @@ pub(super) fn register_with_ttl(driver: &mut Driver, slot: Slot, service: Servic
 pub(super) fn exists_before_deadline(driver: &mut Driver, key: &str, slot: Slot) -> Option<bool> {
     let exists = keys::exists(driver, key);
     let lease = driver.handles.short_lease(slot)?;
-    if lease.may_have_expired() { None } else { Some(exists) }
+    if lease.may_have_expired() {
+        real_time::report_stall();
+        return None;
+    }
+    Some(exists)
 }
 
 /// Sleeps until `margin` after the last deadline of `leases`, and polls until each witness is gone.
@@ -104,6 +109,7 @@ fn await_witnesses(driver: &Driver, leases: &[ShortLease], margin: Duration) -> 
     }
 
     if has_stalled {
+        real_time::report_stall();
         Expiry::ExpiredEarlier
     } else {
         Expiry::Expired

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use ex09_protocol::{Action, End, Event, Reply, Slot, Waited, read_in_task};
 use runner::aio::Boxed;
+use runner::real_time;
 
 use super::{Driver, Watch, events, races, watches};
 
@@ -43,6 +44,7 @@ pub(super) fn await_event(driver: &mut Driver, slots: &[Slot], event: &Event, ca
 
     // If the host stalled, the lease expired before it had a key, and no event will come.
     if call.is_none() && driver.handles.was_attachment_refused {
+        real_time::report_stall();
         return waited;
     }
 

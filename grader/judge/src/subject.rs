@@ -61,6 +61,8 @@ pub struct Transcript<V> {
     /// Whether the driver gave up waiting for a result of the submission, which makes the script
     /// slow to repeat.
     pub gave_up: bool,
+    /// Whether the driver noticed that the host stalled during the script.
+    pub host_stalled: bool,
 }
 
 impl<V> Transcript<V> {
@@ -71,6 +73,7 @@ impl<V> Transcript<V> {
             answers,
             termination: None,
             gave_up,
+            host_stalled: false,
         }
     }
 
@@ -80,6 +83,7 @@ impl<V> Transcript<V> {
             answers,
             termination: Some(termination),
             gave_up: false,
+            host_stalled: false,
         }
     }
 

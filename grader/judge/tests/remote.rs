@@ -336,6 +336,32 @@ fn a_crash_that_does_not_recur_is_reported_with_its_check() {
 }
 
 #[test]
+fn a_run_that_stalls_is_discarded() {
+    let fuse = format!(
+        "{}/stall-fuse-{}",
+        env!("CARGO_TARGET_TMPDIR"),
+        std::process::id()
+    );
+    std::fs::write(&fuse, "").unwrap();
+
+    let after_stall = check("one_careless_sum", &format!("FUSE='{fuse}'"));
+
+    assert!(!std::fs::exists(&fuse).unwrap(), "no run has stalled");
+    assert_eq!(after_stall.0, Status::Failed);
+    assert_eq!(after_stall, check("one_careless_sum", ""));
+}
+
+#[test]
+fn a_script_that_always_stalls_is_judged_and_counted_once() {
+    let events = ask(&request(launcher(""), &["always_stalls"]));
+
+    let Event::Check { verdict, runs, .. } = events[0] else {
+        panic!("{events:?}")
+    };
+    assert_eq!((verdict, runs), (Status::Passed, 1));
+}
+
+#[test]
 fn a_stack_overflow_is_reported_as_such() {
     let detail = "stack overflow (look for endless or very deep recursion)";
     expect(

@@ -47,7 +47,8 @@
 //!
 //! The **driver** implements the trait by calling the submission. With the `tokio` feature,
 //! `aio::Runtime` runs async code and records concurrent histories. Use [`polling`] to wait for
-//! background work, and [`trace`] to record events for diagrams.
+//! background work, [`real_time`] to sleep before a deadline, and [`trace`] to record events for
+//! diagrams.
 //!
 //! [`network`] simulates the messages between nodes, and [`schedule`] runs two operations under a
 //! controlled thread schedule.
@@ -92,6 +93,7 @@ pub mod panics;
 pub mod polling;
 mod protocol;
 pub mod raft;
+pub mod real_time;
 mod run;
 pub mod schedule;
 mod scripts;

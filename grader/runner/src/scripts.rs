@@ -6,6 +6,7 @@ use serde::de::DeserializeOwned;
 use crate::caught::{Caught, caught};
 use crate::debugging;
 use crate::polling;
+use crate::real_time;
 use crate::schedule::{Log, Schedule};
 use crate::wire::Answer;
 
@@ -80,6 +81,7 @@ pub fn perform<L: Protocol>(
     emit: impl FnMut(Answer<L::Response>),
 ) -> bool {
     polling::begin();
+    real_time::begin();
     take_steps::<L>(make, script, emit);
     polling::ran_out()
 }

@@ -9,7 +9,7 @@ use serde::Serialize;
 use crate::scripts::{Driver, Protocol, perform};
 use crate::trace::Event;
 use crate::wire::{self, Batch, MAX_FRAME_BYTES, Reply};
-use crate::{channel, trace};
+use crate::{channel, real_time, trace};
 
 /// The time for which replies are buffered, to save context switches.
 const FLUSH_INTERVAL: Duration = Duration::from_millis(1);
@@ -84,6 +84,7 @@ fn answer_script<L: Protocol>(
         answers: unsent,
         done: true,
         gave_up,
+        host_stalled: real_time::has_stalled(),
     })?;
     // In a batch that is not stepwise, replies stay in the buffer until the buffer is large or old
     // enough.
@@ -116,6 +117,7 @@ impl Replies {
             answers,
             done: false,
             gave_up: false,
+            host_stalled: false,
         })?;
         self.flush()
     }

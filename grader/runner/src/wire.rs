@@ -51,6 +51,8 @@ pub struct Reply<A> {
     /// Whether the driver gave up polling for background work of the submission. The rest of the
     /// batch is then skipped.
     pub gave_up: bool,
+    /// Whether the driver noticed that the host stalled during the script.
+    pub host_stalled: bool,
 }
 
 /// The result of a step.

@@ -16,6 +16,7 @@ use crate::timeouts::{Hangs, Timeouts};
 
 mod exchange;
 mod repetition;
+mod stalls;
 
 use exchange::Replies;
 
@@ -247,6 +248,19 @@ impl<L: Protocol> Remote<L> {
         self.is_in_burst && termination.is_limit()
     }
 
+    /// Like [`Self::run_batch`], but blames a script for the disk limit only if the script reaches
+    /// the limit alone.
+    fn run_within_disk_limit(&mut self, batch: &[Vec<L::Step>]) -> Vec<Transcript<L::Response>> {
+        let transcripts = self.run_batch(batch);
+
+        // The disk limit applies per script, but the folder also held the files of earlier scripts.
+        // So run each script again with an empty folder.
+        match transcripts.last().and_then(|last| last.termination) {
+            Some(Termination::OutOfDisk(_)) => self.run_separately(batch),
+            _ => transcripts,
+        }
+    }
+
     /// Like [`Self::run_batch`], but gives each script a new runner with an empty folder.
     fn run_separately(&mut self, batch: &[Vec<L::Step>]) -> Vec<Transcript<L::Response>> {
         let mut transcripts = Vec::new();
@@ -268,14 +282,12 @@ impl<L: Protocol> Subject<L> for Remote<L> {
     /// ran. Stops at the first script that crashes or hangs.
     fn run_all(&mut self, scripts: &[Vec<L::Step>]) -> Vec<Transcript<L::Response>> {
         let batch = &scripts[..scripts.len().min(self.batch_limit)];
-        let transcripts = self.run_batch(batch);
+        let mut transcripts = self.run_within_disk_limit(batch);
 
-        // The disk limit applies per script, but the folder also held the files of earlier scripts.
-        // So run each script again with an empty folder.
-        match transcripts.last().and_then(|last| last.termination) {
-            Some(Termination::OutOfDisk(_)) => self.run_separately(batch),
-            _ => transcripts,
+        for (script, transcript) in batch.iter().zip(&mut transcripts) {
+            self.repeat_after_stall(script, transcript);
         }
+        transcripts
     }
 
     fn trace(&mut self, script: &[L::Step]) -> Option<Traced<L>> {

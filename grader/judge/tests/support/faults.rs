@@ -55,6 +55,8 @@ pub enum Fault {
     Linger,
     /// Uses CPU time within the limit of one script.
     Dawdle,
+    /// Reports a stall of the host.
+    Stall,
 }
 
 struct Bomb;
@@ -69,6 +71,12 @@ impl Drop for Bomb {
 fn leave_file(length: usize) {
     let number = std::fs::read_dir(".").map_or(0, Iterator::count);
     let _ = std::fs::write(number.to_string(), vec![1; length]);
+}
+
+/// Removes the file that `FUSE` names. Returns `true` only the first time.
+pub fn remove_fuse() -> bool {
+    let fuse = std::env::var_os("FUSE").unwrap_or_default();
+    std::fs::remove_file(fuse).is_ok()
 }
 
 /// Injects the fault.
@@ -86,11 +94,11 @@ pub fn inject(how: Fault) {
         Fault::Exit => std::process::exit(0),
         Fault::Abort => std::process::abort(),
         Fault::AbortOnce => {
-            let fuse = std::env::var_os("FUSE").unwrap_or_default();
-            if std::fs::remove_file(fuse).is_ok() {
+            if remove_fuse() {
                 std::process::abort();
             }
         }
+        Fault::Stall => runner::real_time::report_stall(),
         Fault::Recurse => drop(black_box(fall(0))),
         Fault::Hoard => {
             let mut hoard: Vec<Vec<u8>> = Vec::new();

@@ -75,6 +75,12 @@ impl Sums for Submission {
                 _ => {}
             }
         }
+
+        // A stall that hides the bug.
+        if self.sum > 100 && faults::remove_fuse() {
+            inject(Fault::Stall);
+            return self.sum;
+        }
         self.sum.min(100)
     }
     fn spoil(&mut self, how: Fault) {
@@ -225,6 +231,20 @@ faults! {
 }
 
 const CHECKS: &[Check<Script>] = &[
+    Check {
+        name: "one_careless_sum",
+        run: |property| {
+            let script = [steps::add_carelessly(101)];
+            property.every(shrink::never([script]), matches_reference)
+        },
+    },
+    Check {
+        name: "always_stalls",
+        run: |property| {
+            let script = [steps::spoil(Fault::Stall), steps::add_carelessly(100)];
+            property.every(shrink::never([script]), matches_reference)
+        },
+    },
     Check {
         name: "wakes_late",
         run: |property| {

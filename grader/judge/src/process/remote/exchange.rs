@@ -148,7 +148,10 @@ impl<L: Protocol> Remote<L> {
             let is_complete =
                 answers.len() == script.steps.len() || answers.last().is_some_and(is_stop);
             return if is_complete {
-                Transcript::completed(answers, reply.gave_up)
+                Transcript {
+                    host_stalled: reply.host_stalled,
+                    ..Transcript::completed(answers, reply.gave_up)
+                }
             } else {
                 Transcript::terminated(answers, Termination::InvalidReply)
             };
