@@ -135,7 +135,7 @@ impl Locks for Driver {
         // The slack allows for clocks that count whole milliseconds.
         let slack = Duration::from_nanos(2 * At::SLACK.0);
         let end = last_end.unwrap_or_else(Instant::now) + slack;
-        real_time::sleep(end.saturating_duration_since(Instant::now()));
+        std::thread::sleep(end.saturating_duration_since(Instant::now()));
         trace::note("short leases expire");
     }
 

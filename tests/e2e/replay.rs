@@ -35,18 +35,19 @@ impl Student {
         .expect("written");
     }
 
-    fn cargo_test(&self) -> Outcome {
+    /// Runs the test that was written for `check`, in the crate of `exercise`.
+    fn cargo_test(&self, exercise: &str, check: &str) -> Outcome {
         let mut cargo = Command::new(env!("CARGO"));
         cargo.args([
             "test",
             "--offline",
             "--test",
-            &format!("replay_{CHECK}"),
+            &format!("replay_{check}"),
             "--target-dir",
         ]);
         cargo
             .arg(cargo_target())
-            .current_dir(self.0.path().join("ex00"));
+            .current_dir(self.0.path().join(exercise));
         finish(cargo)
     }
 }
@@ -91,7 +92,7 @@ fn a_written_test_fails_until_the_bug_is_fixed_and_does_not_affect_grading() {
     let replay = format!("replay card.json --check {CHECK} ex00");
     student.run(&format!("{replay} --write-test")).expect(0);
     assert_eq!(digests(), before);
-    let failed = student.cargo_test().expect(101);
+    let failed = student.cargo_test("ex00", CHECK).expect(101);
     assert!(
         failed.stdout.contains("expected: "),
         "{}{}",
@@ -101,8 +102,42 @@ fn a_written_test_fails_until_the_bug_is_fixed_and_does_not_affect_grading() {
     assert!(!failed.stderr.contains("warning"), "{}", failed.stderr);
 
     student.replace_bug("self.tick(local_node);");
-    student.cargo_test().expect(0);
+    student.cargo_test("ex00", CHECK).expect(0);
     student.run(&replay).expect(0);
+}
+
+#[test]
+#[ignore = "builds dependencies with cargo"]
+fn a_written_test_with_real_deadlines_forgives_one_late_run() {
+    const EXPIRY_CHECK: &str = "an_expired_lock_is_free";
+    const CONSTRUCTOR: &str = "pub fn new(config: LockServiceConfig) -> Self {";
+    const FAIL_LATE_ONCE: &str = "
+        static HAS_RUN: std::sync::atomic::AtomicBool = std::sync::atomic::AtomicBool::new(false);
+        if !HAS_RUN.swap(true, std::sync::atomic::Ordering::SeqCst) {
+            std::thread::sleep(std::time::Duration::from_millis(10));
+            panic!(\"a deadline has passed\");
+        }";
+
+    let student = Student(scratch());
+    let folder = student.0.path().join("ex05");
+    let faulty = Sample::named("ex05", "believes-the-table");
+    copy(&faulty.directory(), &folder);
+    let card = faulty.card().to_string();
+    fs::write(student.0.path().join("card.json"), card).unwrap();
+
+    let write_test = format!("replay card.json --check {EXPIRY_CHECK} ex05 --write-test");
+    student.run(&write_test).expect(0);
+    let failed = student.cargo_test("ex05", EXPIRY_CHECK).expect(101);
+    assert_eq!(failed.stdout.matches("panicked at").count(), 1);
+
+    copy(&Sample::named("ex05", "perfect").directory(), &folder);
+    let path = folder.join("src/service.rs");
+    let source = fs::read_to_string(&path).unwrap();
+    assert!(source.contains(CONSTRUCTOR));
+    let late_constructor = format!("{CONSTRUCTOR}{FAIL_LATE_ONCE}");
+    fs::write(&path, source.replace(CONSTRUCTOR, &late_constructor)).unwrap();
+
+    student.cargo_test("ex05", EXPIRY_CHECK).expect(0);
 }
 
 #[test]

@@ -1,7 +1,7 @@
 //! The interface to an implementation under test.
 
-use runner::Protocol;
 use runner::wire::Answer;
+use runner::{Protocol, real_time};
 use serde::{Deserialize, Serialize};
 
 use crate::disk::OutOfDisk;
@@ -61,8 +61,8 @@ pub struct Transcript<V> {
     /// Whether the driver gave up waiting for a result of the submission, which makes the script
     /// slow to repeat.
     pub gave_up: bool,
-    /// Whether the driver noticed that the host stalled during the script.
-    pub host_stalled: bool,
+    /// The way in which the real clock has affected the script.
+    pub real_time: real_time::Outcome,
 }
 
 impl<V> Transcript<V> {
@@ -73,7 +73,7 @@ impl<V> Transcript<V> {
             answers,
             termination: None,
             gave_up,
-            host_stalled: false,
+            real_time: real_time::Outcome::Unaffected,
         }
     }
 
@@ -83,7 +83,7 @@ impl<V> Transcript<V> {
             answers,
             termination: Some(termination),
             gave_up: false,
-            host_stalled: false,
+            real_time: real_time::Outcome::Unaffected,
         }
     }
 

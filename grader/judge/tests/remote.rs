@@ -172,6 +172,18 @@ fn a_replay_uses_the_property_of_its_own_part() {
 }
 
 #[test]
+fn no_test_is_offered_for_a_wrong_answer_after_a_pause() {
+    let without_pause = r#"[{"add_carelessly":{"n":101}}]"#;
+    let with_pause = r#"[{"spoil":{"how":"Pause"}},{"add_carelessly":{"n":101}}]"#;
+
+    assert!(replay("careless_sums", 0, without_pause).1.is_some());
+    assert_eq!(
+        replay("careless_sums", 0, with_pause),
+        (Status::Failed, None)
+    );
+}
+
+#[test]
 fn shrinking_keeps_the_suffix() {
     let (verdict, detail, lines) = check("no_sum_stays", "");
     assert_eq!(verdict, Status::Failed);

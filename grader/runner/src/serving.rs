@@ -84,7 +84,7 @@ fn answer_script<L: Protocol>(
         answers: unsent,
         done: true,
         gave_up,
-        host_stalled: real_time::has_stalled(),
+        real_time: real_time::outcome(),
     })?;
     // In a batch that is not stepwise, replies stay in the buffer until the buffer is large or old
     // enough.
@@ -117,7 +117,7 @@ impl Replies {
             answers,
             done: false,
             gave_up: false,
-            host_stalled: false,
+            real_time: real_time::outcome(),
         })?;
         self.flush()
     }

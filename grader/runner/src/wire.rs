@@ -7,6 +7,7 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
 use crate::panics::Panic;
+use crate::real_time;
 
 /// The size limit of the body of a frame (one length-prefixed message), in bytes.
 pub const MAX_FRAME_BYTES: u32 = 16 << 20;
@@ -51,8 +52,8 @@ pub struct Reply<A> {
     /// Whether the driver gave up polling for background work of the submission. The rest of the
     /// batch is then skipped.
     pub gave_up: bool,
-    /// Whether the driver noticed that the host stalled during the script.
-    pub host_stalled: bool,
+    /// The way in which the real clock has affected the script so far.
+    pub real_time: real_time::Outcome,
 }
 
 /// The result of a step.

@@ -30,15 +30,9 @@ pub(super) fn files(context: &Context, runner: &Executable) -> BTreeMap<String, 
         files: BTreeMap::new(),
     };
 
-    let mut mod_rs = include_str!("support.rs.in").to_owned();
-    if context.package.has_checks_beside_judge() {
-        let module = checks::MODULE;
-        mod_rs += &format!("\npub use self::driver::{module}::Driver as ChecksDriver;\n");
-    }
-
-    support.add("mod.rs", mod_rs);
     support.copy_driver(runner);
     support.copy_protocol();
+    support.write_root();
     // The runner comes last, because the other files decide which of its modules are needed.
     support.copy_runner();
     support.files
@@ -60,6 +54,21 @@ impl Support<'_> {
     fn add_rewritten(&mut self, path: &str, text: &str, origin: Origin) {
         let rewritten = self.rewriter.rewrite(text, origin);
         self.add(path, rewritten);
+    }
+
+    /// Writes `mod.rs`. The driver must have been copied, because the driver's imports show whether
+    /// scripts have deadlines on the real clock.
+    fn write_root(&mut self) {
+        let mut mod_rs = include_str!("support.rs.in").to_owned();
+
+        let has_real_deadlines = self.rewriter.runner_items.contains("real_time");
+        mod_rs += &format!("\nconst HAS_REAL_DEADLINES: bool = {has_real_deadlines};\n");
+
+        if self.context.package.has_checks_beside_judge() {
+            let module = checks::MODULE;
+            mod_rs += &format!("\npub use self::driver::{module}::Driver as ChecksDriver;\n");
+        }
+        self.add("mod.rs", mod_rs);
     }
 
     fn copy_driver(&mut self, runner: &Executable) {

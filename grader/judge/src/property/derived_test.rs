@@ -1,8 +1,8 @@
 //! Derives from a failure a test that the student can run with `cargo test`.
 
 use nix::libc::SIGABRT;
-use runner::Protocol;
 use runner::wire::Answer;
+use runner::{Protocol, real_time};
 
 use super::confirmation::{Confirmation, Symptom};
 use super::failure::{Failure, Fault};
@@ -69,6 +69,12 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         property: Property<'_, L>,
         message: &str,
     ) -> Option<String> {
+        // A test compares only the answers. After a little more or less time, correct code may give
+        // the same answers.
+        if failure.transcript.real_time != real_time::Outcome::Unaffected {
+            return None;
+        }
+
         let script = &failure.script;
         let reference = self.reference.run(script);
         let reference_failure = self.find_failure(script, reference.clone(), property);

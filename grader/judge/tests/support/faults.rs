@@ -57,6 +57,8 @@ pub enum Fault {
     Dawdle,
     /// Reports a stall of the host.
     Stall,
+    /// Sleeps as a driver does before a deadline.
+    Pause,
 }
 
 struct Bomb;
@@ -99,6 +101,7 @@ pub fn inject(how: Fault) {
             }
         }
         Fault::Stall => runner::real_time::report_stall(),
+        Fault::Pause => runner::real_time::sleep(Duration::from_millis(1)),
         Fault::Recurse => drop(black_box(fall(0))),
         Fault::Hoard => {
             let mut hoard: Vec<Vec<u8>> = Vec::new();

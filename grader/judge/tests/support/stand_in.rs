@@ -68,7 +68,7 @@ pub fn serve_scripts<L: Protocol>(fault: &str, driver: Driver<L>) -> io::Result<
                 answers: Vec::new(),
                 done: true,
                 gave_up: false,
-                host_stalled: false,
+                real_time: runner::real_time::Outcome::Unaffected,
             };
             runner::perform::<L>(driver, steps, |answer| reply.answers.push(answer));
             match fault {

@@ -149,7 +149,7 @@ impl<L: Protocol> Remote<L> {
                 answers.len() == script.steps.len() || answers.last().is_some_and(is_stop);
             return if is_complete {
                 Transcript {
-                    host_stalled: reply.host_stalled,
+                    real_time: reply.real_time,
                     ..Transcript::completed(answers, reply.gave_up)
                 }
             } else {

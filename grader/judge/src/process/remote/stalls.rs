@@ -3,7 +3,7 @@
 //! The driver notices the stall with [`runner::real_time`]. Properties never see a discarded run,
 //! and repetitions use none of the check's time, so a scorecard does not show the stall.
 
-use runner::Protocol;
+use runner::{Protocol, real_time};
 
 use super::Remote;
 use crate::subject::{Subject, Transcript};
@@ -20,8 +20,10 @@ impl<L: Protocol> Remote<L> {
         transcript: &mut Transcript<L::Response>,
     ) {
         for _ in 0..MAX_REPETITIONS {
+            let has_stalled = transcript.real_time == real_time::Outcome::Stalled;
+
             // A driver gives up only on a wrong submission, and takes long to do so.
-            if !transcript.host_stalled || transcript.gave_up {
+            if !has_stalled || transcript.gave_up {
                 return;
             }
 
