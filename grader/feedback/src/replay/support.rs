@@ -108,6 +108,9 @@ impl Support<'_> {
             mod_rs += "pub fn enter_fallback() {}\n\n";
         }
 
+        // Every run of a test resets `polling`, so that the run waits for background work again.
+        self.rewriter.runner_items.insert("polling".to_owned());
+
         let mut uncopied = self.context.env.course.texts("grader/runner/src");
 
         // The template `runner.rs.in` has a replacement for `protocol.rs`, and unit tests are not
