@@ -43,12 +43,11 @@ pub fn search(root: &Path) -> BTreeSet<PathBuf> {
     }
     // A library's metadata names its source files, whatever the library is called.
     let mut sources = vec!["grader/judge/src".to_owned(), "/judge.rs".to_owned()];
-    sources.extend(
-        checkout()
-            .entries("reference")
-            .iter()
-            .map(|id| format!("reference/{id}")),
-    );
+    for id in checkout().entries("reference") {
+        sources.push(format!("reference/{id}"));
+        // `verify` also builds a reference in a temporary folder that has the exercise's name.
+        sources.push(format!("{id}/src/"));
+    }
     found.extend(grep(&sources.join("\n"), &libraries));
     found.extend(programs.into_iter().filter(|program| has_symbols(program)));
     found
