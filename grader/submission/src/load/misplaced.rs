@@ -195,8 +195,9 @@ impl<'a> Search<'a> {
 /// may be an edited copy. `entry` is the path of the crate's root file, such as `src/lib.rs`.
 ///
 /// A file at the top of the exercise that has the root file's name is taken for a copy of the root
-/// file. Any other file must define at least half of the public items of a graded file. An exact
-/// copy of a graded file yields `None`.
+/// file. So is a file of that name anywhere else, if both files define `main`. Any other file must
+/// define at least half of the public items of a graded file. An exact copy of a graded file yields
+/// `None`.
 fn find_original<'a>(path: &str, text: &str, graded: &'a Files, entry: &'a str) -> Option<&'a str> {
     if graded.values().any(|other| other == text) {
         return None;
@@ -207,6 +208,13 @@ fn find_original<'a>(path: &str, text: &str, graded: &'a Files, entry: &'a str) 
         .to_lowercase()
         .ends_with(&format!("/{}", path.to_lowercase()));
     if is_at_top && is_named_like_entry {
+        return Some(entry);
+    }
+
+    // A program need not have a public item.
+    let has_entry_name = file_name(path).eq_ignore_ascii_case(file_name(entry));
+    let is_program = graded.get(entry).is_some_and(|text| defines_main(text));
+    if has_entry_name && is_program && defines_main(text) {
         return Some(entry);
     }
 
@@ -221,6 +229,10 @@ fn find_original<'a>(path: &str, text: &str, graded: &'a Files, entry: &'a str) 
         }
     }
     None
+}
+
+fn defines_main(text: &str) -> bool {
+    text.lines().any(|line| item_name(line) == Some("main"))
 }
 
 /// Returns the name of the function, type or trait that an unindented line defines.

@@ -142,6 +142,33 @@ fn misplaced(entry: &str, files: &[(&str, &str)]) -> Vec<String> {
 }
 
 #[test]
+fn another_version_of_a_program_is_reported_outside_its_exercise() {
+    let mut course = course();
+    course.get_mut(&id("ex00")).expect("an exercise").entry = "src/main.rs".to_owned();
+
+    for (path, is_reported) in [
+        ("main.rs", true),
+        ("src/main.rs", true),
+        ("ex00/old/main.rs", true),
+        ("ex00/build.rs", false),
+        ("ex01/src/main.rs", false),
+    ] {
+        let root = TempDir::new().expect("a folder");
+        write(&root, "ex00/Cargo.toml", b"[package]\nname = \"ex00\"\n");
+        write(&root, "ex00/src/main.rs", b"fn main() { todo!() }\n");
+        write(&root, path, b"fn main() { println!(); }\n");
+
+        let limits = LoadLimits::default();
+        let submission = read(root.path(), &course, &[], &[], &limits).expect("a directory");
+        let LoadOutcome::Received(sources) = &submission.exercises[&id("ex00")] else {
+            panic!("ex00 was not loaded beside {path}");
+        };
+        let has_finding = sources.findings.iter().any(|it| it.rule == MISPLACED_ENTRY);
+        assert_eq!(has_finding, is_reported, "{path}");
+    }
+}
+
+#[test]
 fn another_version_of_a_graded_file_is_reported_wherever_it_is() {
     for path in [
         "lib.rs",
