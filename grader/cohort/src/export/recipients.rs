@@ -60,6 +60,9 @@ pub(super) enum Refusal {
     /// The student has no mark, for the reason in `grades.csv`.
     #[error("{reason}")]
     NoMark { reason: String },
+    /// An adjustment, a hand mark or a choice is not applied, so the mark may still change.
+    #[error("the mark waits for your decision: {remark}")]
+    Undecided { remark: String },
     #[error("{advice}, or add `--export-anyway {kind}`", advice = explain(*kind))]
     Withheld { kind: Withheld },
     #[error(
@@ -368,6 +371,14 @@ pub(super) fn choose_row<'a>(
     if row.mark.is_none() {
         return Err(Refusal::NoMark {
             reason: row.reason.clone(),
+        });
+    }
+
+    // Otherwise a student could undo a penalty by uploading the same work with one more comment.
+    let mut remarks = row.attention.iter();
+    if let Some(remark) = remarks.find(|remark| remark.concern == Concern::Decision) {
+        return Err(Refusal::Undecided {
+            remark: remark.text.clone(),
         });
     }
 
