@@ -72,8 +72,9 @@ pub(super) fn run(args: &TermArgs, common: &Common) -> Result<Exit, CliError> {
     };
     let mut term = Term::open(&args.classes, &course, &edited, &read_catalog)?;
     term.language = common.lang.unwrap_or(term.language);
-    if moodle.is_some() {
+    if let Some(address) = &args.moodle {
         term.hold_back_unsent_marks()?;
+        moulinette_moodle::hold_back_outdated_totals(&mut term, address)?;
     }
     let mut totals = term.totals()?;
 
@@ -122,7 +123,8 @@ pub(super) fn run(args: &TermArgs, common: &Common) -> Result<Exit, CliError> {
         let log = |line: &str| drop(output::print(&escape::line(line)));
         sent = moulinette_moodle::send_totals(&args.output, moodle, &totals.rows, &sending, &log);
     }
-    for advice in exports.advise_on_total(args.moodle.is_some()) {
+    let has_sent = args.moodle.is_some() && sent.is_ok();
+    for advice in exports.advise_on_total(has_sent) {
         output::print(advice)?;
     }
     output::print(&update::attention(&totals.attention))?;

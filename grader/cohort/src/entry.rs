@@ -67,7 +67,7 @@ pub struct Row<'a> {
     /// Whether the mark is the total of a term, which no adjustment can set.
     pub(crate) is_total: bool,
     /// The things about this student that need attention, most urgent first.
-    pub(crate) attention: Vec<Attention>,
+    pub attention: Vec<Attention>,
 }
 
 impl<'a> Row<'a> {
@@ -106,7 +106,7 @@ impl<'a> Row<'a> {
     }
 
     /// Returns the kinds of attention for which the student is listed, separated by spaces.
-    pub fn list_concerns(&self) -> String {
+    pub(crate) fn list_concerns(&self) -> String {
         let mut kinds = Vec::from_iter(self.attention.iter().map(|item| item.concern.to_string()));
         kinds.dedup();
         kinds.join(" ")

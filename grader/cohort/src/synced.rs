@@ -59,6 +59,19 @@ pub struct Participant {
     pub doubt: Option<String>,
 }
 
+/// The facts about a [`Participant`] that the last `sync` has recorded in the class.
+#[derive(Debug, Clone)]
+pub struct RecordedParticipant {
+    /// The [`Stamp::owner`] of the student's uploads.
+    pub owner: String,
+    /// The status of the latest attempt.
+    pub stage: Stage,
+    /// The student's due date in Moodle, if it was later than the course's.
+    pub due: Option<Timestamp>,
+    /// Whether `sync` had a doubt about the student.
+    pub is_held_back: bool,
+}
+
 impl Participant {
     /// Returns the ID that the student gets in a new class.
     pub fn new_id(&self) -> StudentId {
@@ -149,6 +162,19 @@ impl ClassState {
         let mut lines = self.roster.as_ref()?.lines.iter();
         let line = lines.find(|line| line.moodle_user == Some(user))?;
         Some(&line.student.id)
+    }
+
+    /// Returns what the last `sync` has recorded about the Moodle user with the ID `user`.
+    pub fn recall_user(&self, user: u64) -> Option<RecordedParticipant> {
+        let mut lines = self.roster.as_ref()?.lines.iter();
+        let line = lines.find(|line| line.moodle_user == Some(user))?;
+        let status = line.moodle.as_ref()?;
+        Some(RecordedParticipant {
+            owner: line.upload.clone(),
+            stage: status.stage,
+            due: status.due,
+            is_held_back: line.student.is_held_back,
+        })
     }
 
     /// Returns the ID of each student of a synced class, by Moodle's ID of the user.

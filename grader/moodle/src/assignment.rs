@@ -78,6 +78,20 @@ impl Connection {
         }
     }
 
+    /// Returns the due date of `user` in seconds since 1970, or the reason why the student has no
+    /// date that can be used.
+    pub(crate) fn read_due_date(&self, user: u64) -> Result<Result<i64, String>, SyncError> {
+        match self.client.read_dates(self.settings.id, user) {
+            Ok(dates) if dates.duedate == 0 && self.settings.duedate != 0 => {
+                let reason = "an override removes the student's due date; give it a date";
+                Ok(Err(reason.to_owned()))
+            }
+            Ok(dates) => Ok(Ok(dates.duedate)),
+            Err(SyncError::Answer(reason)) => Ok(Err(reason)),
+            Err(error) => Err(error),
+        }
+    }
+
     /// Fails unless the assignment can serve a class of `catalog`. Otherwise returns a line for each
     /// setting whose effect the instructor should know.
     pub fn check_for_class(&self, catalog: &Catalog) -> Result<Vec<String>, SyncError> {

@@ -218,7 +218,7 @@ impl<'a> Exchange<'a> {
 }
 
 /// Returns the stamps of `uploads`, by owner.
-fn stamps_by_owner<'u>(
+pub(crate) fn stamps_by_owner<'u>(
     uploads: impl IntoIterator<Item = &'u Upload>,
 ) -> BTreeMap<&'u str, Vec<&'u Stamp>> {
     let mut stamps: BTreeMap<&str, Vec<&Stamp>> = BTreeMap::new();

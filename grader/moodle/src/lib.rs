@@ -16,6 +16,7 @@
 //! | Send the reports | `reports`, `closing`, `feedback`, `record` |
 //!
 //! `unattended.rs` repeats rounds, `grades.rs` sends grades, and `totals.rs` those of a term.
+//! `outdated.rs` first checks that the term's classes are up to date.
 //! Below all of them, `client.rs` speaks HTTP, and `api.rs` has one function for each call.
 
 mod address;
@@ -30,6 +31,7 @@ mod fetch;
 mod grades;
 mod host;
 mod memory;
+mod outdated;
 mod record;
 mod settings;
 mod snapshot;
@@ -47,5 +49,6 @@ pub use exchange::Exchange;
 pub use grades::Sending;
 pub use host::{Host, Log};
 pub use memory::recall_assignment;
+pub use outdated::hold_back_outdated_totals;
 pub use token::Token;
 pub use totals::send_totals;

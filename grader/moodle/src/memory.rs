@@ -11,6 +11,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::{Address, SyncError, Token};
 use moulinette_cohort::synced;
+use moulinette_model::advise;
 
 /// The file that describes the damage that a write has done. Nothing is sent while it exists.
 const DAMAGE_FILE: &str = "stopped.txt";
@@ -91,6 +92,32 @@ pub fn recall_assignment(dir: &Path) -> Result<Option<(Address, Token)>, SyncErr
     };
     let token = Token::find_for_signed(&memory.address, &memory.signature)?;
     Ok(Some((memory.address, token)))
+}
+
+/// Returns the assignment of the synced class in `dir`, and the token for it. `given` is the address
+/// of another assignment, which the user gave.
+///
+/// Fails unless both assignments are on one site, or the present token was used with the class.
+pub(crate) fn recall_assignment_beside(
+    dir: &Path,
+    given: &Address,
+) -> Result<(Address, Token), SyncError> {
+    let advice = advise!("sync {}", dir.display());
+    let unknown = || {
+        SyncError::Refused(format!(
+            "`{}` cannot be compared with its assignment in Moodle; run `{advice}` first",
+            dir.display()
+        ))
+    };
+    let memory = synced::read_memory::<Memory>(dir)?.ok_or_else(unknown)?;
+
+    // A token ends before a term does, so the class may have the signature of an earlier token.
+    let token = if memory.address.site == given.site {
+        Token::find(given)?
+    } else {
+        Token::find_for_signed(&memory.address, &memory.signature).map_err(|_| unknown())?
+    };
+    Ok((memory.address, token))
 }
 
 /// Keeps all later runs from writing for the class or term in `dir`, because a write has caused

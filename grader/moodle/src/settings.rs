@@ -3,6 +3,8 @@
 use crate::SyncError;
 use crate::answers::Settings;
 use moulinette_course::catalog::Catalog;
+use moulinette_model::ids::ExerciseId;
+use moulinette_model::rules::CourseRules;
 
 /// The lowest limit on the size of a file that Moodle offers for a course, in bytes.
 const LOWEST_SIZE_LIMIT: u64 = 10_240;
@@ -123,9 +125,17 @@ impl Settings {
 
 /// Returns the due dates of the exercises of `catalog`, earliest first, in seconds since 1970.
 pub(crate) fn list_due_dates(catalog: &Catalog) -> Vec<i64> {
+    list_due_dates_of(&catalog.rules, catalog.packages.keys())
+}
+
+/// Returns the due dates that `rules` give to `exercises`, earliest first, in seconds since 1970.
+pub(crate) fn list_due_dates_of<'a>(
+    rules: &CourseRules,
+    exercises: impl IntoIterator<Item = &'a ExerciseId>,
+) -> Vec<i64> {
     let mut dates = Vec::new();
-    for id in catalog.packages.keys() {
-        dates.extend(catalog.rules.due(id).map(|date| date.as_second()));
+    for id in exercises {
+        dates.extend(rules.due(id).map(|date| date.as_second()));
     }
     dates.sort_unstable();
     dates

@@ -58,6 +58,15 @@ impl Snapshot {
         Ok(snapshot)
     }
 
+    /// Reads as much of the gradebook as one request gives.
+    ///
+    /// The whole list can be too much for a large site, and has only one of several separate
+    /// groups. [`Self::read_grade`] reads the missing entries one by one.
+    pub(crate) fn read_gradebook(&mut self, moodle: &Connection) {
+        let gradebook = moodle.client.read_gradebook(&moodle.settings, 0);
+        self.gradebook = gradebook.unwrap_or_default();
+    }
+
     /// Asks with one request which attempts have changed. Returns their owners.
     pub(crate) fn poll(&mut self, moodle: &Connection) -> Result<BTreeSet<String>, SyncError> {
         let asked_at = moodle.client.time();

@@ -101,21 +101,15 @@ impl Exchange<'_> {
         Ok(())
     }
 
-    /// Returns the due date of `user`, or the reason why the student has none that can be used.
+    /// Like [`Connection::read_due_date`](crate::Connection::read_due_date), but a fault that
+    /// concerns only `user` holds back that student, and does not end the round.
     fn read_due_date(&mut self, user: u64) -> Result<Result<i64, String>, SyncError> {
-        let settings = &self.moodle.settings;
-        match self.moodle.client.read_dates(settings.id, user) {
-            Ok(dates) if dates.duedate == 0 && settings.duedate != 0 => {
-                let reason = "an override removes the student's due date; give it a date";
-                Ok(Err(reason.to_owned()))
-            }
-            Ok(dates) => Ok(Ok(dates.duedate)),
-            Err(SyncError::Answer(reason)) => Ok(Err(reason)),
+        match self.moodle.read_due_date(user) {
             Err(error) if self.moodle.concerns_one_student(&error) => {
                 self.fault = Some(error);
                 Ok(Err("the student's dates are not read yet".to_owned()))
             }
-            Err(error) => Err(error),
+            result => result,
         }
     }
 

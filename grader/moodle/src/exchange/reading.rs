@@ -13,10 +13,7 @@ impl Exchange<'_> {
         self.snapshot = Snapshot::read(&mut self.moodle)?;
         self.moodle.settings.check_for_class(&round.catalog)?;
 
-        // The whole list can be too much for a large site, and has only one of several separate
-        // groups. The missing entries are read one by one.
-        let gradebook = self.moodle.client.read_gradebook(&self.moodle.settings, 0);
-        self.snapshot.gradebook = gradebook.unwrap_or_default();
+        self.snapshot.read_gradebook(&self.moodle);
 
         let ids = round.class.state.ids_by_user();
         let mut sent = SentGrades::open(&self.dir, self.moodle.settings.grade)?;

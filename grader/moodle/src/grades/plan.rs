@@ -37,10 +37,10 @@ impl Sender<'_> {
                     self.tell(user, &format!("{grade:.2}, which Moodle has already"));
                     outcome.graded.insert(user);
                 }
-                Decision::Refuse(reason) => self.tell(user, &format!("no grade: {reason}")),
+                Decision::Refuse(reason) => self.tell(user, &describe_refusal(&reason, &shown)),
                 Decision::Send(_) if is_joint && marks_differ => {
                     let reason = explain_joint_grading("different marks");
-                    self.tell(user, &format!("no grade: {reason}"));
+                    self.tell(user, &describe_refusal(&reason, &shown));
                 }
                 Decision::Send(grade) => {
                     self.tell(user, &self.describe_grade(grade, &shown));
@@ -67,9 +67,8 @@ impl Sender<'_> {
             text += &format!(", in place of {old:.2}");
         }
 
-        let concerns = self.rows[&shown.user].list_concerns();
-        if !concerns.is_empty() {
-            text += &format!("; the column `attention` of grades.csv has `{concerns}`");
+        for remark in &self.rows[&shown.user].attention {
+            text += &format!("; {}", remark.text);
         }
         text
     }
@@ -110,5 +109,14 @@ impl Sender<'_> {
         if !self.sending.applies {
             (self.log)("No grade was sent. Add `--apply` to send these.");
         }
+    }
+}
+
+/// Says that a student gets no grade for this `reason`. Moodle has `shown` the present grade, which
+/// stays, and which the instructor may have to clear.
+fn describe_refusal(reason: &str, shown: &ShownGrade) -> String {
+    match shown.grade {
+        Some(old) => format!("no new grade, so Moodle keeps {old:.2}: {reason}"),
+        None => format!("no grade: {reason}"),
     }
 }

@@ -2,7 +2,8 @@
 
 use std::cell::RefCell;
 
-use super::fixture::{Fixture, upload};
+use super::fixture::{DUE, Fixture, upload};
+use crate::outdated::list_outdated;
 use crate::testing::{Entered, Fault, Site};
 use crate::{Sending, send_totals};
 use moulinette_cohort::export::Withheld;
@@ -29,6 +30,8 @@ fn send_term(class: &Fixture, target: &Fixture) -> String {
     let dir = class.path("term");
     let mut term = class.term();
     term.hold_back_unsent_marks().unwrap();
+    term.hold_back_outdated_marks(|synced, rules| list_outdated(synced, rules, class.connect()?))
+        .unwrap();
     let mut totals = term.totals().unwrap();
     term.publish(&mut totals, &dir).unwrap();
 
@@ -166,6 +169,88 @@ fn total_waits_for_the_grade_of_the_present_mark() {
     enter(&target, -1.0);
     assert!(send_term(&class, &target).contains("has been cleared"));
     assert_eq!(target.gradebook(), [None]);
+}
+
+#[test]
+fn total_waits_for_a_sync_after_a_change_in_moodle() {
+    let changes: [fn(&Fixture); 4] = [
+        |class| upload(&mut class.moodle.site(), 11, 2, 0b0111),
+        |class| class.moodle.site().remove_upload(11),
+        |class| enter(class, 19.0),
+        |class| enter(class, -1.0),
+    ];
+    for change in changes {
+        let class = with_upload();
+        let target = Fixture::new(Site::new(1));
+        class.grades(true, &[]).unwrap();
+
+        class.moodle.site().now += 60;
+        change(&class);
+        assert!(send_term(&class, &target).contains("since the last `sync`"));
+        assert!(target.moodle.site().writes.is_empty());
+
+        class.sync();
+        assert!(!send_term(&class, &target).contains("since the last `sync`"));
+    }
+}
+
+#[test]
+fn total_waits_for_a_sync_after_an_extension_or_an_override() {
+    let mut site = Site::new(3);
+    site.now = DUE + 60;
+    for user in 11..=13 {
+        upload(&mut site, user, 1, 0b1111);
+    }
+    let class = Fixture::new(site);
+    let target = Fixture::new(Site::new(3));
+    class.grades(true, &[Withheld::Late]).unwrap();
+
+    let mut site = class.moodle.site();
+    site.users.get_mut(&11).unwrap().extension = DUE + 120;
+    site.users.get_mut(&12).unwrap().overridden_due = DUE + 120;
+    drop(site);
+    send_term(&class, &target);
+    assert_eq!(target.gradebook(), [None, None, Some(18.0)]);
+
+    class.grades(true, &[Withheld::Late]).unwrap();
+    send_term(&class, &target);
+    assert_eq!(target.gradebook(), [Some(20.0), Some(20.0), Some(18.0)]);
+}
+
+#[test]
+fn absentee_who_has_uploaded_since_gets_no_total_of_zero() {
+    let class = Fixture::new(Site::new(2));
+    let target = Fixture::new(Site::new(2));
+    class.grades(true, &[]).unwrap();
+
+    upload(&mut class.moodle.site(), 11, 1, 0b0011);
+    send_term(&class, &target);
+    assert_eq!(target.gradebook(), [None, Some(0.0)]);
+
+    class.grades(true, &[]).unwrap();
+    send_term(&class, &target);
+    assert_eq!(target.gradebook(), [Some(10.0), Some(0.0)]);
+}
+
+#[test]
+fn resubmission_does_not_undo_a_penalty_in_moodle() {
+    let penalty = "student = 'user-11', points = -4, reason = 'Example'";
+    let fixture = with_upload();
+    fixture.sync();
+    fixture.adjust(&format!("adjustment = [{{ {penalty} }}]"));
+    fixture.grades(true, &[]).unwrap();
+    assert_eq!(fixture.gradebook(), [Some(6.0)]);
+
+    fixture.moodle.site().now += 60;
+    upload(&mut fixture.moodle.site(), 11, 2, 0b0111);
+    let printed = fixture.grades(true, &[]).unwrap();
+    assert!(printed.contains("Moodle keeps 6.00"), "{printed}");
+    assert!(printed.contains("`attempt = N`"), "{printed}");
+    assert_eq!(fixture.gradebook(), [Some(6.0)]);
+
+    fixture.adjust(&format!("adjustment = [{{ {penalty}, attempt = 2 }}]"));
+    fixture.grades(true, &[]).unwrap();
+    assert_eq!(fixture.gradebook(), [Some(11.0)]);
 }
 
 #[test]
