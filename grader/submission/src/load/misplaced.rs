@@ -110,6 +110,11 @@ impl<'a> Search<'a> {
                 continue;
             }
 
+            // The starter may have further programs, such as a generator of inputs.
+            if exercise.starter.files.contains_key(&path) && defines_main(&text) {
+                continue;
+            }
+
             // Find the graded file that the candidate resembles. A path with a `stem` is an
             // archive, whose contents are compared.
             let original = if archive::stem(&path).is_some() {
@@ -195,7 +200,7 @@ impl<'a> Search<'a> {
 /// may be an edited copy. `entry` is the path of the crate's root file, such as `src/lib.rs`.
 ///
 /// A file at the top of the exercise that has the root file's name is taken for a copy of the root
-/// file. So is a file of that name anywhere else, if both files define `main`. Any other file must
+/// file. So is any file but a build script, if both files define `main`. Any other file must
 /// define at least half of the public items of a graded file. An exact copy of a graded file yields
 /// `None`.
 fn find_original<'a>(path: &str, text: &str, graded: &'a Files, entry: &'a str) -> Option<&'a str> {
@@ -212,9 +217,9 @@ fn find_original<'a>(path: &str, text: &str, graded: &'a Files, entry: &'a str) 
     }
 
     // A program need not have a public item.
-    let has_entry_name = file_name(path).eq_ignore_ascii_case(file_name(entry));
+    let is_build_script = file_name(path) == "build.rs";
     let is_program = graded.get(entry).is_some_and(|text| defines_main(text));
-    if has_entry_name && is_program && defines_main(text) {
+    if is_program && defines_main(text) && !is_build_script {
         return Some(entry);
     }
 

@@ -142,7 +142,7 @@ fn misplaced(entry: &str, files: &[(&str, &str)]) -> Vec<String> {
 }
 
 #[test]
-fn another_version_of_a_program_is_reported_outside_its_exercise() {
+fn another_version_of_a_program_is_reported_under_any_name() {
     let mut course = course();
     course.get_mut(&id("ex00")).expect("an exercise").entry = "src/main.rs".to_owned();
 
@@ -150,6 +150,10 @@ fn another_version_of_a_program_is_reported_outside_its_exercise() {
         ("main.rs", true),
         ("src/main.rs", true),
         ("ex00/old/main.rs", true),
+        ("ex00/src/main (1).rs", true),
+        ("ex00/src/main.rs.txt", true),
+        ("ex00/src/solution.rs", true),
+        ("ex00.rs", true),
         ("ex00/build.rs", false),
         ("ex01/src/main.rs", false),
     ] {
