@@ -168,8 +168,8 @@ pub(super) fn choice(
 /// from 1. The number is `None` for an absentee.
 ///
 /// Also returns a remark for the instructor on each decision that does not apply because it was
-/// made for other work. An adjustment that names another existing attempt with `attempt = N` gets
-/// no remark.
+/// made for other work. An adjustment that names an earlier attempt with `attempt = N` gets a
+/// remark too, but that remark holds nothing back.
 pub(super) fn select(
     class: &Class,
     decisions: &Decisions,
@@ -204,9 +204,13 @@ pub(super) fn select(
         let description = format!("the manual adjustment ({})", describe(adjustment));
         if adjustment.attempt.is_none() {
             let work = describe_work(state, student, &judged, number);
-            attention.push(report_other_work(&description, &work));
+            attention.push(report_other_work(&description, &work, number));
         } else if judged.is_empty() {
             attention.push(report_renumbered(&description));
+        } else if let (Some(named), Some(counted)) = (adjustment.attempt, number)
+            && named < counted
+        {
+            attention.push(report_later_attempt(&description, named, counted));
         }
     }
     Ok((applied, attention))
@@ -241,12 +245,30 @@ fn adjustments_of<'a>(student: &Student, decisions: &'a Decisions) -> &'a [Adjus
     }
 }
 
-fn report_other_work(adjustment: &str, work: &str) -> Attention {
+/// Reports an `adjustment` that was made for other `work` than the attempt with the number
+/// `counted`. An absentee has no such number.
+fn report_other_work(adjustment: &str, work: &str, counted: Option<usize>) -> Attention {
+    let remedy = match counted {
+        Some(number) => format!(
+            "add `attempt = {number}` to the adjustment in {ADJUSTMENTS} to keep the adjustment, \
+             or else delete the adjustment"
+        ),
+        None => format!("delete the adjustment from {ADJUSTMENTS}, or give it an `attempt`"),
+    };
     let text = format!(
-        "{adjustment} was made for {work}, and does not apply to the work that counts; add \
-         `attempt = N` to it in {ADJUSTMENTS} to say which attempt it is for"
+        "{adjustment} was made for {work}, and does not apply to the work that counts; {remedy}"
     );
     Attention::new(Concern::Decision, text)
+}
+
+/// Reports an `adjustment` for the attempt `named`, which the later attempt `counted` has replaced.
+/// Otherwise a resubmission would end a penalty unnoticed.
+fn report_later_attempt(adjustment: &str, named: usize, counted: usize) -> Attention {
+    let text = format!(
+        "{adjustment} is for attempt {named} alone, but attempt {counted} counts; write \
+         `attempt = {counted}` in {ADJUSTMENTS} if the adjustment should still apply"
+    );
+    Attention::new(Concern::Attempts, text)
 }
 
 fn report_renumbered(decision: &str) -> Attention {

@@ -127,6 +127,10 @@ impl SentGrades {
         shown: &ShownGrade,
         allowed: &[Withheld],
     ) -> Decision {
+        // The adjustment that would settle a dispute may be the adjustment that waits.
+        if let Err(refusal) = recipients::require_decided(row) {
+            return Decision::Refuse(refusal.to_string());
+        }
         if let Some(reason) = self.explain_dispute(row, shown, allowed) {
             return Decision::Refuse(reason);
         }

@@ -374,13 +374,7 @@ pub(super) fn choose_row<'a>(
         });
     }
 
-    // Otherwise a student could undo a penalty by uploading the same work with one more comment.
-    let mut remarks = row.attention.iter();
-    if let Some(remark) = remarks.find(|remark| remark.concern == Concern::Decision) {
-        return Err(Refusal::Undecided {
-            remark: remark.text.clone(),
-        });
-    }
+    require_decided(row)?;
 
     for kind in [Withheld::Provisional, Withheld::Unsubmitted, Withheld::Late] {
         if is_of_kind(kind, line, row) && !allowed.contains(&kind) {
@@ -394,6 +388,18 @@ pub(super) fn choose_row<'a>(
         return Err(Refusal::LaterSubmission { student });
     }
     Ok(row)
+}
+
+/// Fails if the mark of `row` waits for a decision of the instructor's. Otherwise a student could
+/// undo a penalty by uploading the same work with one more comment.
+pub(super) fn require_decided(row: &Row<'_>) -> Result<(), Refusal> {
+    let mut remarks = row.attention.iter();
+    match remarks.find(|remark| remark.concern == Concern::Decision) {
+        Some(remark) => Err(Refusal::Undecided {
+            remark: remark.text.clone(),
+        }),
+        None => Ok(()),
+    }
 }
 
 /// Returns whether the mark of `row` is of `kind`, a kind of mark that is normally not exported.
