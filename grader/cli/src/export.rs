@@ -128,7 +128,7 @@ impl Exports {
         }
         if self.gradebook.is_some() {
             advice.push(
-                "Canvas adds this total to the assignments in its own, so their work counts twice. Tick \"Do not \
+                "Canvas adds this total to the assignments in its course total, so their work counts twice. Tick \"Do not \
                  count this assignment towards the final grade\" for all others.",
             );
         }

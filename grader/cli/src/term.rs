@@ -100,6 +100,12 @@ pub(super) fn run(args: &TermArgs, common: &Common) -> Result<Exit, CliError> {
         args.output.display()
     )))?;
 
+    if args.moodle.is_none() && term.has_synced_class() {
+        output::print(
+            "Moodle was not read, so uploads and grades since a class's last `sync` are missing.",
+        )?;
+    }
+
     // The feedback that a student gets in an export is their statement: the page with their marks
     // for the term, which `publish` wrote above.
     let read_statement = |student: &Student, _readers: &[&Student]| {

@@ -196,6 +196,12 @@ impl Term {
         parts
     }
 
+    /// Returns whether `sync` created any of the term's classes.
+    pub fn has_synced_class(&self) -> bool {
+        let mut assignments = self.assignments.iter();
+        assignments.any(|graded| graded.class.state.is_synced())
+    }
+
     /// Holds back the total of each student who has a mark in a synced class whose grade was not
     /// sent. Such a student may still upload, and a total would show the results of secret tests.
     /// Call this before computing totals that go straight to Moodle.
@@ -220,7 +226,7 @@ impl Term {
 
     /// Holds back the total of each student for whom a synced class is out of date. `list_outdated`
     /// compares one class, which has the given rules, with Moodle, and returns those students.
-    pub fn hold_back_outdated_marks<E>(
+    pub fn hold_back_outdated<E>(
         &mut self,
         list_outdated: impl Fn(&Class, &CourseRules) -> Result<BTreeSet<StudentId>, E>,
     ) -> Result<(), E> {

@@ -30,7 +30,7 @@ fn send_term(class: &Fixture, target: &Fixture) -> String {
     let dir = class.path("term");
     let mut term = class.term();
     term.hold_back_unsent_marks().unwrap();
-    term.hold_back_outdated_marks(|synced, rules| list_outdated(synced, rules, class.connect()?))
+    term.hold_back_outdated(|synced, rules| list_outdated(synced, rules, class.connect()?))
         .unwrap();
     let mut totals = term.totals().unwrap();
     term.publish(&mut totals, &dir).unwrap();
@@ -245,12 +245,31 @@ fn resubmission_does_not_undo_a_penalty_in_moodle() {
     upload(&mut fixture.moodle.site(), 11, 2, 0b0111);
     let printed = fixture.grades(true, &[]).unwrap();
     assert!(printed.contains("Moodle keeps 6.00"), "{printed}");
-    assert!(printed.contains("`attempt = N`"), "{printed}");
+    assert!(printed.contains("`attempt = 2`"), "{printed}");
     assert_eq!(fixture.gradebook(), [Some(6.0)]);
 
     fixture.adjust(&format!("adjustment = [{{ {penalty}, attempt = 2 }}]"));
     fixture.grades(true, &[]).unwrap();
     assert_eq!(fixture.gradebook(), [Some(11.0)]);
+
+    // The adjustment now names its attempt, so it ends with that attempt, but not unnoticed.
+    fixture.moodle.site().now += 60;
+    upload(&mut fixture.moodle.site(), 11, 3, 0b0111);
+    let printed = fixture.grades(false, &[]).unwrap();
+    assert!(printed.contains("is for attempt 2 alone"), "{printed}");
+}
+
+#[test]
+fn waiting_adjustment_is_named_before_the_dispute_that_it_would_settle() {
+    let fixture = with_upload();
+    enter(&fixture, 14.0);
+    fixture.sync();
+    fixture.adjust("adjustment = [{ student = 'user-11', mark = 14, reason = 'Example' }]");
+
+    fixture.moodle.site().now += 60;
+    upload(&mut fixture.moodle.site(), 11, 2, 0b0011);
+    let printed = fixture.grades(false, &[]).unwrap();
+    assert!(printed.contains("`attempt = 2`"), "{printed}");
 }
 
 #[test]
