@@ -1,7 +1,7 @@
 //! Finds the students whose work or grade has changed in Moodle since their class was last synced.
 //!
-//! A term is computed from the recorded marks of its classes. Without this comparison, a student
-//! who uploaded after the last `sync` would get a total in which that work counts as 0.
+//! A term is computed from the recorded marks of its classes. Without this comparison, an absentee's
+//! upload after the last `sync` would count as 0 in the total.
 
 use std::collections::BTreeSet;
 
