@@ -79,7 +79,7 @@ pub(crate) async fn run_checks(
         functional.clear();
     }
 
-    // After a confirmed hang in a public check, later checks get shorter time limits.
+    // After a confirmed hang in a public check, public checks and budgets get shorter limits.
     let mut hangs = Hangs::default();
     let (mut checks, mut budgets) = if let Scope::FailFast(_) = scope {
         let checks = run_until_failure(context, programs, &functional, options, &mut hangs).await?;
@@ -91,7 +91,7 @@ pub(crate) async fn run_checks(
 
         // The budgets are one long job, so they start first.
         let measuring = run_budgets(context, programs, budgets, options, hangs);
-        let judging = run_hidden(context, programs, &hidden, options, hangs);
+        let judging = run_hidden(context, programs, &hidden, options);
         let (budgets, judged) = tokio::try_join!(biased; measuring, judging)?;
         checks.extend(judged);
         (checks, budgets)
@@ -124,7 +124,7 @@ async fn run_until_failure(
     for chunk in ids.chunks(FAIL_FAST_BATCH) {
         let (public, hidden) = split_public(chunk);
         records.extend(run_public(context, programs, &public, options, hangs).await?);
-        records.extend(run_hidden(context, programs, &hidden, options, *hangs).await?);
+        records.extend(run_hidden(context, programs, &hidden, options).await?);
 
         if records.iter().any(|record| !record.verdict.earns()) {
             break;
@@ -167,18 +167,16 @@ async fn run_public(
     Ok(records)
 }
 
-/// Runs the hidden checks `ids` in concurrent batches. `hangs` tells whether the submission hung in
-/// the public checks, which shortens the time limits.
+/// Runs the hidden checks `ids` in concurrent batches.
 async fn run_hidden(
     context: &Context,
     programs: &Programs,
     ids: &[CheckId],
     options: &RunOptions,
-    hangs: Hangs,
 ) -> Result<Vec<CheckRecord>, RunError> {
     let mut jobs = Vec::new();
     for batch in batches::hidden(ids, context.package.exercise.network) {
-        let work = move |job: &CheckJob<'_>| job.hidden(&batch, hangs);
+        let work = move |job: &CheckJob<'_>| job.hidden(&batch);
         jobs.push(check_job(context, programs, options, work));
     }
 

@@ -16,7 +16,7 @@ use crate::replay::StoredScript;
 use crate::sanitize::sanitize;
 use crate::subject::Subject;
 use crate::test_case::SELECT_CHECKS_RS;
-use crate::timeouts::{Hangs, Timeouts};
+use crate::timeouts::Timeouts;
 use crate::timing::{Bench, InternalError};
 use crate::wire::{Budget, Event, Request, Status, Study, Survey};
 
@@ -136,15 +136,12 @@ fn answer_request<L: Protocol>(
             seed,
             shrinks,
             timeouts,
-            // The kinds of hang that the public checks have already confirmed in the submission.
-            hangs,
         } => {
             // The submission runs in a sandboxed process (`Remote`), and the reference in the
-            // judge's own process. After a hang, the timeouts are shortened according to the time
-            // that the reference takes. `calibration` is the copy of the reference that is timed
-            // for this.
+            // judge's own process. While a hang is shrunk, the timeouts are shortened according to
+            // the time that a second copy of the reference takes.
             let calibration = Some(InProcess::new(reference));
-            let mut submission = Remote::new(launcher, timeouts, hangs, calibration);
+            let mut submission = Remote::new(launcher, timeouts, calibration);
 
             for name in &names {
                 let task = Task::Search {
@@ -308,8 +305,8 @@ impl<'a, L: Protocol> Judge<'a, L> {
         timeouts: Timeouts,
         detailed: bool,
     ) -> Result<(), JudgeError> {
-        let mut confined_reference = reference_launcher
-            .map(|launcher| Remote::new(launcher, timeouts, Hangs::default(), None));
+        let mut confined_reference =
+            reference_launcher.map(|launcher| Remote::new(launcher, timeouts, None));
 
         // After a hang, the time limits are reduced to a multiple of the time that the reference
         // needs. `calibration` measures that time by running the script in the judge's process, so
@@ -318,7 +315,7 @@ impl<'a, L: Protocol> Judge<'a, L> {
             Some(_) => None,
             None => Some(InProcess::new(self.reference)),
         };
-        let mut submission = Remote::new(launcher, timeouts, Hangs::default(), calibration);
+        let mut submission = Remote::new(launcher, timeouts, calibration);
         if detailed {
             submission.capture_output();
         }
@@ -371,6 +368,10 @@ impl<'a, L: Protocol> Judge<'a, L> {
         reference: &mut dyn Subject<L>,
     ) -> Result<(), JudgeError> {
         let check = self.find(name)?;
+
+        // Reduced limits follow the speed of this program, which may or may not be optimised. They
+        // must therefore decide no verdict.
+        submission.restore_limits();
 
         // The counters of CPU time and process starts include earlier checks, so note their values.
         let started = Instant::now();

@@ -3,7 +3,8 @@
 //! An endless loop cannot be told from slow code, so the first one gets the full limit. If the
 //! reference does the same work in a small fraction of that limit, the hang is *confirmed*. Later
 //! calls then get a generous multiple of the reference's time instead of the full limit. Every
-//! check still runs, and work that is expensive for the reference keeps the full limit.
+//! check still runs, and work that is expensive for the reference keeps the full limit. Each
+//! hidden check starts with the full limit again.
 
 use std::fmt;
 use std::time::Duration;

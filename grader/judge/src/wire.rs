@@ -31,9 +31,6 @@ pub enum Request {
         shrinks: bool,
         /// The limits of one script.
         timeouts: Timeouts,
-        /// The kinds of hang that the submission has shown in the public checks. A confirmed hang
-        /// reduces the time limits.
-        hangs: Hangs,
     },
     /// Run stored scripts. Each is answered by an [`Event::Check`].
     Replay {

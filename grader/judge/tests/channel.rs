@@ -46,7 +46,6 @@ fn check(fault: &str) -> Status {
         seed: 1,
         shrinks: false,
         timeouts: TIMEOUTS,
-        hangs: Hangs::default(),
     })
 }
 

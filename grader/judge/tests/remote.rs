@@ -4,7 +4,7 @@
 
 use judge::disk::DiskLimit;
 use judge::wire::{Event, Request, Status};
-use judge::{Hang, Hangs, Launcher, StoredScript, Timeouts};
+use judge::{Hang, Launcher, StoredScript, Timeouts};
 
 #[path = "support/client.rs"]
 mod client;
@@ -413,7 +413,6 @@ fn the_disk_limit_applies_to_each_script_and_the_files_are_removed() {
         operations: None,
         seed: 1,
         shrinks: true,
-        hangs: Hangs::default(),
         timeouts: Timeouts::default(),
     });
     std::fs::remove_dir(&folder).unwrap();
@@ -520,7 +519,6 @@ fn runs_and_size(shrinks: bool) -> (u32, usize) {
         operations: None,
         seed: 1,
         shrinks,
-        hangs: Hangs::default(),
         timeouts: TIMEOUTS,
     });
 

@@ -2,7 +2,6 @@
 
 use std::path::{Path, PathBuf};
 
-use judge::Hangs;
 use moulinette_compile::harness;
 use moulinette_compile::kit::ExerciseKit;
 use moulinette_compile::partial::Losses;
@@ -48,7 +47,7 @@ fn hidden(stdout: Vec<u8>) -> Result<Vec<CheckRecord>, JudgeError> {
         shrinks: true,
         keeps_files: false,
     };
-    let runs = checking.hidden(&["a", "b"], Hangs::default())?;
+    let runs = checking.hidden(&["a", "b"])?;
     Ok(runs.into_iter().map(|run| run.record).collect())
 }
 

@@ -1,6 +1,5 @@
 //! Runs hidden checks through the exercise's judge.
 
-use judge::Hangs;
 use judge::wire::{Event, Request};
 use sandbox::Outcome;
 
@@ -17,14 +16,11 @@ use moulinette_model::run_results::CheckRecord;
 impl Checking<'_> {
     /// Runs the hidden checks `names` in one judge process, and returns their results in order.
     ///
-    /// `hangs` tells whether the submission hung in the public checks, which shortens the time
-    /// limits.
-    ///
     /// # Errors
     ///
     /// Fails if the judge cannot run or does not report every check.
-    pub fn hidden(&self, names: &[&str], hangs: Hangs) -> Result<Vec<CheckRun>, JudgeError> {
-        self.hidden_with(names, None, hangs)
+    pub fn hidden(&self, names: &[&str]) -> Result<Vec<CheckRun>, JudgeError> {
+        self.hidden_with(names, None)
     }
 
     /// Like [`Self::hidden`], but the checks call only the given `operations`, if any are given.
@@ -32,7 +28,6 @@ impl Checking<'_> {
         &self,
         names: &[&str],
         operations: Option<Vec<String>>,
-        hangs: Hangs,
     ) -> Result<Vec<CheckRun>, JudgeError> {
         if names.is_empty() {
             return Ok(Vec::new());
@@ -54,7 +49,6 @@ impl Checking<'_> {
             seed: self.seed,
             shrinks: self.shrinks,
             timeouts: timeouts(&self.limits),
-            hangs,
         };
 
         match judging::run(

@@ -90,16 +90,11 @@ impl CheckJob<'_> {
         })
     }
 
-    /// Runs the hidden checks `ids` in one judge. `hangs` tells whether the submission hung in the
-    /// public checks, which shortens the time limits.
-    pub(super) fn hidden(
-        &self,
-        ids: &[CheckId],
-        hangs: Hangs,
-    ) -> Result<Vec<CheckRecord>, RunError> {
+    /// Runs the hidden checks `ids` in one judge.
+    pub(super) fn hidden(&self, ids: &[CheckId]) -> Result<Vec<CheckRecord>, RunError> {
         self.settle(ids, |checking, ids| {
             let names: Vec<_> = ids.iter().map(CheckId::name).collect();
-            let check_runs = checking.hidden(&names, hangs);
+            let check_runs = checking.hidden(&names);
             check_runs.map_err(|error| RunError::of_judge(error, self.context))
         })
     }
@@ -110,10 +105,8 @@ impl CheckJob<'_> {
         id: &CheckId,
         operations: &[String],
     ) -> Result<CheckRecord, RunError> {
-        // A hang in another operation says nothing about the time that these operations need.
-        let hangs = Hangs::default();
         let mut records = self.settle(std::slice::from_ref(id), |checking, _| {
-            let check_runs = checking.hidden_with(&[id.name()], Some(operations.to_vec()), hangs);
+            let check_runs = checking.hidden_with(&[id.name()], Some(operations.to_vec()));
             check_runs.map_err(|error| RunError::of_judge(error, self.context))
         })?;
         Ok(records.remove(0))

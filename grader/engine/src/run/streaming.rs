@@ -18,8 +18,8 @@ use moulinette_compile::programs::Programs;
 use moulinette_model::ids::CheckId;
 use moulinette_model::run_results::CheckRecord;
 
-/// The number of hidden checks that one judge runs. Smaller batches report sooner, but if the
-/// submission hangs, each judge waits for the full time limit once.
+/// The number of hidden checks that one judge runs. Smaller batches report sooner, but start more
+/// processes.
 const HIDDEN_BATCH: usize = 4;
 
 /// The programs of a submission and the receiver of their results.
@@ -37,10 +37,7 @@ pub struct Streaming<'a> {
 impl Streaming<'_> {
     /// Runs public checks in as many parallel jobs as the scheduler allows, and passes each result
     /// to `self.report` as soon as it is known.
-    ///
-    /// Returns the kinds of timeout that were seen by the first job in which a check hung, if any.
-    /// The caller passes them on, to shorten the time limits of later checks.
-    pub async fn public(&self, ids: &[CheckId]) -> Result<Hangs, RunError> {
+    pub async fn public(&self, ids: &[CheckId]) -> Result<(), RunError> {
         let (sender, mut receiver) = mpsc::unbounded_channel();
         // The jobs share one list, so that a slow check holds up no other.
         let pending = Arc::new(Pending {
@@ -66,24 +63,21 @@ impl Streaming<'_> {
             }
             Ok(())
         };
-        let (hangs_by_job, ()) = tokio::try_join!(try_join_all(jobs), forward)?;
-
-        let first_hangs = hangs_by_job.into_iter().find(|hangs| hangs.any());
-        Ok(first_hangs.unwrap_or_default())
+        tokio::try_join!(try_join_all(jobs), forward)?;
+        Ok(())
     }
 
-    /// Runs the hidden checks `ids`, and passes each result to `self.report`. `hangs` has the kinds
-    /// of timeout that the public checks ran into, which shorten the time limits.
-    pub async fn hidden(&self, ids: &[CheckId], hangs: Hangs) -> Result<(), RunError> {
+    /// Runs the hidden checks `ids`, and passes each result to `self.report`.
+    pub async fn hidden(&self, ids: &[CheckId]) -> Result<(), RunError> {
         let batches = ids.chunks(HIDDEN_BATCH);
-        try_join_all(batches.map(|batch| self.hidden_batch(batch.to_vec(), hangs))).await?;
+        try_join_all(batches.map(|batch| self.hidden_batch(batch.to_vec()))).await?;
         Ok(())
     }
 
     /// Runs the hidden checks `ids` in one judge, and passes their results to `self.report` when
     /// the judge has finished.
-    async fn hidden_batch(&self, ids: Vec<CheckId>, hangs: Hangs) -> Result<(), RunError> {
-        let work = move |job: &CheckJob<'_>| job.hidden(&ids, hangs);
+    async fn hidden_batch(&self, ids: Vec<CheckId>) -> Result<(), RunError> {
+        let work = move |job: &CheckJob<'_>| job.hidden(&ids);
         let records = check_job(self.context, self.programs, self.options, work).await?;
         records.into_iter().for_each(self.report);
         Ok(())
@@ -98,12 +92,12 @@ struct Pending {
 }
 
 impl Pending {
-    /// Takes and runs checks until none is left. Returns the timeouts that this job saw.
+    /// Takes and runs checks until none is left.
     fn run_all(
         &self,
         job: &CheckJob<'_>,
         results: &mpsc::UnboundedSender<Vec<CheckRecord>>,
-    ) -> Result<Hangs, RunError> {
+    ) -> Result<(), RunError> {
         let mut hangs = Hangs::default();
         while let Some(id) = self.ids.get(self.next.fetch_add(1, Ordering::Relaxed)) {
             let (records, hangs_after) = job.public(slice::from_ref(id), hangs)?;
@@ -111,6 +105,6 @@ impl Pending {
             // A cancelled run has no receiver.
             let _ = results.send(records);
         }
-        Ok(hangs)
+        Ok(())
     }
 }

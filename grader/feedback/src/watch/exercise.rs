@@ -206,9 +206,7 @@ impl<'a> Watched<'a> {
         let mut public_ids = self.failures_first(CheckKind::Spec);
         public_ids.extend(self.failures_first(CheckKind::Case));
 
-        // `hangs` has the kinds of hang that the public checks showed. These shorten the time
-        // limits of the hidden checks.
-        let (replayed, hangs) = tokio::try_join!(biased; replay, streaming.public(&public_ids))?;
+        let (replayed, ()) = tokio::try_join!(biased; replay, streaming.public(&public_ids))?;
 
         let public_records = self.current.borrow().clone();
         for record in &replayed {
@@ -225,7 +223,7 @@ impl<'a> Watched<'a> {
         });
 
         let hidden_ids = self.failures_first(CheckKind::Hidden);
-        streaming.hidden(&hidden_ids, hangs).await
+        streaming.hidden(&hidden_ids).await
     }
 
     /// Returns the script of each counterexample that an earlier run has found, with the ID of its

@@ -78,20 +78,14 @@ impl<L: Protocol> Remote<L> {
     /// Creates a subject that runs scripts in runner processes. A runner is started on first use,
     /// by the command `launcher` with the extra argument `scripts`.
     ///
-    /// `timeouts` are the limits of one script. `hangs` holds the kinds of hang that the public
-    /// checks have already confirmed in the submission. After a confirmed hang, the limits are
-    /// reduced to a multiple of the time that `reference` needs. Without a `reference`, no further
-    /// hang is confirmed.
-    pub fn new(
-        launcher: Launcher,
-        timeouts: Timeouts,
-        hangs: Hangs,
-        reference: Option<InProcess<L>>,
-    ) -> Self {
+    /// `timeouts` are the limits of one script. After a hang, the limits are reduced to a multiple
+    /// of the time that `reference` needs, so that shrinking ends soon. Without a `reference`, the
+    /// limits are never reduced.
+    pub fn new(launcher: Launcher, timeouts: Timeouts, reference: Option<InProcess<L>>) -> Self {
         Self {
             launcher,
             timeouts,
-            hangs,
+            hangs: Hangs::default(),
             process: None,
             ended_usage: Usage::default(),
             initial_usage: Usage::default(),
@@ -108,6 +102,11 @@ impl<L: Protocol> Remote<L> {
             output: None,
             reference,
         }
+    }
+
+    /// Gives the following scripts their full time limits, whatever has hung so far.
+    pub(crate) fn restore_limits(&mut self) {
+        self.hangs = Hangs::default();
     }
 
     /// Keeps the runners' standard error for [`Subject::take_output`].
@@ -199,8 +198,8 @@ impl<L: Protocol> Remote<L> {
     fn run_batch(&mut self, batch: &[Vec<L::Step>]) -> Vec<Transcript<L::Response>> {
         // Ask for a reply after every step from the start in three cases:
         //
-        // - The submission has hung before, so the time limits are reduced and apply to single
-        //   steps.
+        // - The submission has hung in this check, so the time limits are reduced and apply to
+        //   single steps.
         // - A failure is likely: an earlier script ran out of memory, or the batch is a single
         //   script and the previous script ended its process (`self.terminated`).
         // - The runner is erratic: several of its failures did not recur in a repetition.

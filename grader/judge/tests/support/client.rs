@@ -4,7 +4,7 @@ use std::io::Write;
 use std::process::{Command, Output, Stdio};
 
 use judge::wire::{Event, Request};
-use judge::{Hangs, Launcher, Timeouts};
+use judge::{Launcher, Timeouts};
 
 const TOY: &str = env!("CARGO_BIN_EXE_toy");
 pub const TIMEOUTS: Timeouts = Timeouts {
@@ -26,7 +26,6 @@ pub fn request(launcher: Vec<String>, checks: &[&str]) -> Request {
         operations: None,
         seed: 1,
         shrinks: true,
-        hangs: Hangs::default(),
         timeouts: TIMEOUTS,
     }
 }
