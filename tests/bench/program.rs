@@ -60,7 +60,8 @@ pub struct Compared {
 }
 
 impl Compared {
-    /// Builds each program's kits. Returns the measured program, followed by the others.
+    /// Builds each program's kits, with optimised judges. Returns the measured program, followed by
+    /// the others.
     pub fn prepare(&self, exercises: &[String]) -> Result<Vec<Program>> {
         let mut programs = vec![self.measured.prepare()?];
         for pair in self.against.chunks(2) {
@@ -73,7 +74,13 @@ impl Compared {
         }
         for program in &programs {
             eprintln!("building the kits of {}", program.path.display());
-            clock::run(program.command(&["kit", "build"]).args(exercises))?;
+
+            // Writing a handout optimises the judges in every version, as a large class does.
+            let handout = tempfile::tempdir()?;
+            let mut command = program.command(&["handout"]);
+            command.arg(handout.path());
+            command.args(exercises.iter().map(|id| format!("--exercise={id}")));
+            clock::run(&mut command)?;
         }
         Ok(programs)
     }

@@ -4,7 +4,7 @@ use std::fs;
 use std::process::Command;
 
 use moulinette_compile::instrumentation::{COMPILER_FLAGS, LINKER_FLAG};
-use moulinette_compile::kit::Kit;
+use moulinette_compile::kit::{JudgeBuild, Kit};
 use moulinette_course::catalog::Catalog;
 use moulinette_host::toolchain::Toolchain;
 use moulinette_model::ids::ExerciseId;
@@ -25,7 +25,7 @@ fn scheduler_separates_racy_and_correct_designs() {
     let catalog = Catalog::read(course, std::slice::from_ref(&id)).unwrap();
     let toolchain = Toolchain::locate("rustc".as_ref(), cache()).unwrap();
     let kit = Kit::locate(cache(), course, &toolchain)
-        .prepare(course, &catalog.packages[&id].exercise, &toolchain, &Silent)
+        .prepare(course, &catalog.packages[&id].exercise, JudgeBuild::Unoptimised, &toolchain, &Silent)
         .unwrap();
     assert!(kit.is_instrumented);
     let out = scratch();

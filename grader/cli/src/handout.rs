@@ -87,7 +87,10 @@ pub(super) fn run(args: &HandoutArgs, common: &Common) -> Result<Exit, CliError>
 
     // Report an unusable destination before the build, which can take minutes.
     moulinette_host::permissions::create_dir_all(&args.dir).map_err(failed)?;
-    let (env, exercises) = kit::build(course, &catalog, common)?;
+
+    // Every student grades with the handout, after each edit.
+    let unlimited_gradings = |_: &_| usize::MAX;
+    let (env, exercises) = kit::build(course, &catalog, unlimited_gradings, common)?;
 
     // For Gradescope only a zip is kept, so the handout itself goes into a temporary folder.
     let staging = if args.gradescope {

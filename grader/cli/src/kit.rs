@@ -21,6 +21,7 @@ use moulinette_course::catalog::{Catalog, exercise_key};
 use moulinette_engine::run::result_cache::ResultCache;
 use moulinette_engine::run::{RunError, RunOptions};
 use moulinette_host::cache;
+use moulinette_model::ids::ExerciseId;
 
 /// `kit prune` removes the cached results that are older than this.
 const MAX_RESULT_AGE: Duration = Duration::from_hours(30 * 24);
@@ -46,7 +47,8 @@ pub(super) fn run(action: &KitAction, common: &Common) -> Result<Exit, CliError>
     let text = match action {
         KitAction::Build(named) => {
             let catalog = selection::catalog(&course, &named.ids(), common)?;
-            let (env, built) = build(course, &catalog, common)?;
+            let no_gradings = |_: &_| 0;
+            let (env, built) = build(course, &catalog, no_gradings, common)?;
             let directory = directory(&env.course, &env.kit).display();
             match built.len() {
                 1 => format!("the kit of 1 exercise is complete: {directory}"),
@@ -104,12 +106,15 @@ fn clean(common: &Common) -> Result<String, CliError> {
 /// Builds the kit of each exercise in `catalog`, and checks that each reference passes its public
 /// checks. Returns the grading environment (course, toolchain and sandbox), and a `Context` for
 /// each exercise, which gives access to the built files.
+///
+/// `gradings` gives the number of gradings that are expected of an exercise.
 pub(super) fn build(
     course: Course,
     catalog: &Catalog,
+    gradings: impl Fn(&ExerciseId) -> usize,
     common: &Common,
 ) -> Result<(Arc<Environment>, Vec<Context>), CliError> {
-    let machine = Machine::new(common, SandboxMode::Auto)?.with_optimised_judges();
+    let machine = Machine::new(common, SandboxMode::Auto)?;
     let grader = machine.into_grader(course, common, None, RunOptions::default(), false);
 
     // Warn of each reference that this host cannot run. A handout has no references.
@@ -123,6 +128,9 @@ pub(super) fn build(
     }
 
     let builds = catalog.packages.values().map(|package| async {
+        let expected = gradings(&package.exercise.id);
+        grader.env.optimise_judge_for(package, expected).await?;
+
         grader.check_reference(package).await?;
         Ok::<_, RunError>(prebuilt::prebuild(&grader.env, package).await?)
     });

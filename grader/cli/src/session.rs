@@ -7,7 +7,7 @@ use std::sync::{Arc, LazyLock};
 use super::{CliError, Common, Program, output, progress};
 use moulinette_compile::context::Environment;
 use moulinette_compile::harness;
-use moulinette_compile::kit::{JudgeBuild, Kit};
+use moulinette_compile::kit::Kit;
 use moulinette_course::catalog::Catalog;
 use moulinette_course::handout::{Damaged, Handout, INDEX, INDEX_DIGEST};
 use moulinette_course::{Course, Origin, published_starters};
@@ -127,7 +127,6 @@ pub(super) struct Machine {
     pub(crate) sandbox: ProcessSandbox,
     pub(crate) scratch: PathBuf,
     mode: SandboxMode,
-    judge_build: JudgeBuild,
 }
 
 impl Machine {
@@ -163,7 +162,6 @@ impl Machine {
             .map_err(CliError::failed)?;
         Ok(Self {
             mode,
-            judge_build: JudgeBuild::Unoptimised,
             cache,
             toolchain,
             sandbox,
@@ -171,19 +169,9 @@ impl Machine {
         })
     }
 
-    /// Makes kits compile their judges with optimisation. The longer build pays off if many
-    /// submissions are graded with the kit.
-    #[must_use]
-    pub(crate) fn with_optimised_judges(self) -> Self {
-        Self {
-            judge_build: JudgeBuild::Optimised,
-            ..self
-        }
-    }
-
     /// Returns the course's kit in the cache.
     pub(crate) fn kit(&self, course: &Course) -> Kit {
-        Kit::locate(&self.cache, course, &self.toolchain).with_judges(self.judge_build)
+        Kit::locate(&self.cache, course, &self.toolchain)
     }
 
     /// Creates a grader for `course` on this machine. `jobs` is the number of parallel jobs, by

@@ -143,7 +143,8 @@ fn create_class(
     // A course that cannot be built should fail now, and not at the first upload.
     let seed = seed::given_or_random(None, common)?;
     let grader = create_grader(args, course.clone(), seed, common)?;
-    kit::build(course.clone(), &catalog, common)?;
+    let no_gradings = |_: &_| 0;
+    kit::build(course.clone(), &catalog, no_gradings, common)?;
 
     let mut update = Update::begin(&args.dir, || update::warn_of_wait(&args.dir, common))?;
     update.set_settings(Settings::of(&grader, &catalog))?;
@@ -192,6 +193,18 @@ impl<'a> Machine<'a> {
             grader,
             catalog: None,
         })
+    }
+
+    /// Optimises the judges of the exercises that have many uploads. Uploads arrive one by one, so
+    /// their number so far is the estimate of the number to come.
+    async fn optimise_judges(&self, class: &Class, catalog: &Catalog) {
+        let uploads = class.uploads();
+        for (id, package) in &catalog.packages {
+            let gradings = Upload::count_with_exercise(&uploads, id);
+
+            // If there is no kit, the grading of each upload reports the error.
+            let _ = self.grader.env.optimise_judge_for(package, gradings).await;
+        }
     }
 
     /// Reads the exercises of `class` with its recorded rubrics. Edits of rubrics take effect only
@@ -251,7 +264,10 @@ impl Host for Machine<'_> {
         uploads: &[&Upload],
         catalog: &Arc<Catalog>,
     ) -> Result<(), SyncError> {
-        let work = class.grade(uploads, &self.grader, catalog, |_| {});
+        let work = async {
+            self.optimise_judges(class, catalog).await;
+            class.grade(uploads, &self.grader, catalog, |_| {}).await
+        };
         match session::run_interruptible(&self.grader, work) {
             Ok(result) => Ok(result?),
             Err(_) => Err(io::Error::from(io::ErrorKind::Interrupted).into()),

@@ -67,17 +67,7 @@ pub(super) fn run(args: &VerifyArgs, common: &Common) -> Result<Exit, CliError> 
 
     // Also verify the checks of extensions, even if course.toml switches extensions off.
     let catalog = Catalog::read_with_extensions(&course, &selected)?;
-    let mut machine = session::Machine::new(common, SandboxMode::Auto)?;
-
-    // Optimised judges take longer to build, which pays off only in a long run: with generated
-    // mutants (`--mutants`), with `--seeds`, or on the whole course. A run is short if it names an
-    // exercise, selects mutants or samples by name (`patterns`), or takes only one in N of them
-    // (`one_in`).
-    let is_whole_course = selected.is_empty() && args.patterns.is_empty() && args.one_in == 1;
-    let has_all_seed_cases = args.seeds.is_some() && args.patterns.is_empty();
-    if is_whole_course || args.mutants || has_all_seed_cases {
-        machine = machine.with_optimised_judges();
-    }
+    let machine = session::Machine::new(common, SandboxMode::Auto)?;
     let grader = machine.into_grader(
         course,
         common,

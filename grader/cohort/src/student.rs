@@ -253,6 +253,12 @@ pub(crate) struct CombinedUploads {
 }
 
 impl Upload {
+    /// Returns the number of `uploads` that have sources for `exercise`.
+    pub fn count_with_exercise(uploads: &[&Self], exercise: &ExerciseId) -> usize {
+        let digests = uploads.iter().filter_map(|upload| upload.work.get(exercise));
+        digests.flatten().count()
+    }
+
     /// Returns the name of the upload for display. If the download has several attempts under this
     /// name, adds the name of the file that tells this attempt from the others.
     pub(crate) fn label(&self) -> String {

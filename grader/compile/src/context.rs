@@ -5,7 +5,7 @@ use std::sync::{Arc, OnceLock};
 
 use tokio::sync::Mutex;
 
-use super::kit::{ExerciseKit, Kit, KitError};
+use super::kit::{ExerciseKit, JudgeBuild, Kit, KitError};
 use super::rustc::{BuildError, Builder, Executable, OUT};
 use moulinette_course::Course;
 use moulinette_course::catalog::Package;
@@ -79,6 +79,16 @@ impl Context {
         package: &Package,
         queue: &Queue,
     ) -> Result<Self, KitError> {
+        Self::prepare_with(env, package, queue, JudgeBuild::Unoptimised).await
+    }
+
+    /// Like [`Self::prepare`], with a judge that is at least as optimised as `judge_build`.
+    async fn prepare_with(
+        env: &Arc<Environment>,
+        package: &Package,
+        queue: &Queue,
+        judge_build: JudgeBuild,
+    ) -> Result<Self, KitError> {
         // The kits with a judge share one target directory, and the other kits another. Waiting for
         // these asynchronous locks keeps the builds in order, and blocks no thread.
         static BUILDING_JUDGED: Mutex<()> = Mutex::const_new(());
@@ -88,9 +98,10 @@ impl Context {
         let validate_or_build = {
             let env = Arc::clone(env);
             let package = Arc::clone(&package);
-            move || env.prepare_kit(&package)
+            move || env.prepare_kit(&package, judge_build)
         };
-        let is_built = env.kit.find(&env.course, &package.exercise.id).is_some();
+        let existing = env.kit.find(&env.course, &package.exercise.id);
+        let is_built = existing.is_some_and(|kit| kit.serves(judge_build));
 
         // Validating a built kit waits for a job slot like any other job. A build takes no slot,
         // because cargo schedules its own jobs.
@@ -176,13 +187,42 @@ impl Context {
 }
 
 impl Environment {
+    /// Builds the kit of `package` with an optimised judge, if that pays off over this number of
+    /// `gradings`. All later gradings with this cache use that judge.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the build fails and the exercise has no kit. An existing kit gives the same
+    /// verdicts, so a read-only cache or a host without cargo is no error.
+    pub async fn optimise_judge_for(
+        self: &Arc<Self>,
+        package: &Package,
+        gradings: usize,
+    ) -> Result<(), KitError> {
+        let id = &package.exercise.id;
+        let judge_build = JudgeBuild::for_gradings(gradings);
+        if judge_build == JudgeBuild::Unoptimised || !self.course.has_judge(id) {
+            return Ok(());
+        }
+
+        let queue = self.scheduler.queue();
+        match Context::prepare_with(self, package, &queue, judge_build).await {
+            Ok(_) => Ok(()),
+            Err(error) if self.kit.find(&self.course, id).is_some() => {
+                tracing::debug!("the judge of {id} stays unoptimised: {error}");
+                Ok(())
+            }
+            Err(error) => Err(error),
+        }
+    }
+
     /// Validates or builds the exercise's kit, and sets the kit's permissions so that sandboxed
     /// jobs can read it.
-    fn prepare_kit(&self, package: &Package) -> Result<ExerciseKit, KitError> {
+    fn prepare_kit(&self, package: &Package, judge_build: JudgeBuild) -> Result<ExerciseKit, KitError> {
         let kit = self.kit.prepare(
             &self.course,
             &package.exercise,
-            &self.toolchain,
+ judge_build,           &self.toolchain,
             &*self.observer,
         )?;
 

@@ -70,7 +70,6 @@ const PROFILE: &str = "kit";
 pub struct Kit {
     directory: PathBuf,
     key: String,
-    judge_build: JudgeBuild,
 }
 
 impl Kit {
@@ -81,7 +80,6 @@ impl Kit {
             return Self {
                 directory,
                 key: handout.index.kit_key.clone(),
-                judge_build: JudgeBuild::default(),
             };
         }
 
@@ -95,17 +93,6 @@ impl Kit {
         Self {
             directory,
             key,
-            judge_build: JudgeBuild::default(),
-        }
-    }
-
-    /// Chooses whether [`Self::prepare`] optimises judges. The choice changes neither the kit's key
-    /// nor any verdict.
-    #[must_use]
-    pub fn with_judges(self, judge_build: JudgeBuild) -> Self {
-        Self {
-            judge_build,
-            ..self
         }
     }
 
@@ -145,7 +132,8 @@ impl Kit {
     }
 
     /// Returns the exercise's part of the kit, first building its files if they are missing or
-    /// damaged. `observer` receives progress events.
+    /// damaged, or if its judge is less optimised than `judge_build`. `observer` receives progress
+    /// events.
     ///
     /// An interrupted build resumes, and a build waits for other graders only if they write the
     /// same files.
@@ -153,6 +141,7 @@ impl Kit {
         &self,
         course: &Course,
         exercise: &Exercise,
+        mut judge_build: JudgeBuild,
         toolchain: &Toolchain,
         observer: &dyn Observer,
     ) -> Result<ExerciseKit, KitError> {
@@ -162,7 +151,7 @@ impl Kit {
         }
 
         if let Some(kit) = self.find(course, &exercise.id)
-            && self.can_reuse(&kit)
+            && can_reuse(&kit, judge_build)
         {
             return Ok(kit);
         }
@@ -173,7 +162,7 @@ impl Kit {
         // Another grader may have built or repaired the kit while this grader waited for the lock.
         let previous = self.find(course, &exercise.id);
         if let Some(kit) = &previous
-            && self.can_reuse(kit)
+            && can_reuse(kit, judge_build)
         {
             return Ok(kit.clone());
         }
@@ -183,7 +172,6 @@ impl Kit {
         let uses_target = previous.is_some() || needs_cargo(course, exercise);
         let _target_lock = uses_target.then(|| target.lock()).transpose()?;
 
-        let mut judge_build = self.judge_build;
         if let Some(kit) = &previous {
             let damaged_files = kit.damaged();
             if let Some(file) = damaged_files.first().cloned() {
@@ -216,12 +204,6 @@ impl Kit {
         let stamp = self.stamp(course, &exercise.id);
         cache::write_atomically(&stamp, &text).map_err(file_error("write", &stamp))?;
         Ok(kit)
-    }
-
-    /// Returns whether the judge of `kit` is optimised as far as this grader asks, and no file
-    /// differs from its recorded digest.
-    fn can_reuse(&self, kit: &ExerciseKit) -> bool {
-        kit.serves(self.judge_build) && kit.damaged().is_empty()
     }
 
     /// Builds the exercise's part of the kit, and returns a description of the files. Writes the
@@ -313,6 +295,12 @@ impl Kit {
     fn stamp(&self, course: &Course, exercise: &ExerciseId) -> PathBuf {
         self.folder(course, exercise).with_extension("json")
     }
+}
+
+/// Returns whether the judge of `kit` is at least as optimised as `judge_build`, and no file differs
+/// from its recorded digest.
+fn can_reuse(kit: &ExerciseKit, judge_build: JudgeBuild) -> bool {
+    kit.serves(judge_build) && kit.damaged().is_empty()
 }
 
 /// Returns whether cargo must build a part of the exercise's kit: a judge, third-party crates, or

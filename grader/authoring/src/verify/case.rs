@@ -78,6 +78,10 @@ pub async fn run(
         jobs.push(Job::new(grader, package, number, case));
     }
 
+    let uncached = jobs.iter().filter(|job| job.cached.is_none());
+    let gradings = count_whole_gradings(package, uncached.map(|job| &job.case.scope));
+    grader.env.optimise_judge_for(package, gradings).await?;
+
     // Cases that differ only in function bodies are compiled together, in batches, to save time.
     let reference = reference::sources(&grader.env.course, package);
     let members = jobs.iter().filter_map(Job::as_batch_member).collect();
@@ -96,6 +100,22 @@ pub async fn run(
         Ok(outcome)
     });
     try_join_all(runs).await
+}
+
+/// Returns the number of whole gradings that run as many hidden checks as all `scopes` together. A
+/// mutant runs only the checks that must catch it, so most mutants count as a fraction.
+pub(super) fn count_whole_gradings<'s>(
+    package: &Package,
+    scopes: impl Iterator<Item = &'s Scope>,
+) -> usize {
+    let ids = package.checks.iter().map(|check| &check.id);
+    let hidden: Vec<_> = ids.filter(|id| id.kind() == CheckKind::Hidden).collect();
+
+    let mut runs = 0;
+    for scope in scopes {
+        runs += hidden.iter().filter(|id| scope.contains(id)).count();
+    }
+    runs.checked_div(hidden.len()).unwrap_or(0)
 }
 
 /// A crate that `verify` is about to grade, with its cached results if there are any.

@@ -7,7 +7,7 @@ use futures_util::future::try_join_all;
 use tokio::sync::OnceCell;
 
 use super::batch::{Batches, Member};
-use super::case::VerifyCase;
+use super::case::{VerifyCase, count_whole_gradings};
 use super::{Problem, Selection, mutants, samples};
 use moulinette_compile::reference;
 use moulinette_course::catalog::Package;
@@ -101,6 +101,10 @@ async fn run_cases(
     cases: &[VerifyCase<'_>],
     seeds: u64,
 ) -> Result<Vec<Problem>, RunError> {
+    let scopes = (0..seeds).flat_map(|_| cases).map(|case| &case.scope);
+    let gradings = count_whole_gradings(package, scopes);
+    grader.env.optimise_judge_for(package, gradings).await?;
+
     // Cases that differ from the reference only in function bodies are compiled together into one
     // program, a batch, to save time. Each case is a candidate `Member` of a batch.
     let mut members = Vec::new();

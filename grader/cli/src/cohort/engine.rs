@@ -1,6 +1,5 @@
 //! Selects where a class is graded, and implements the command that Slurm tasks run.
 
-use std::collections::BTreeSet;
 use std::ffi::OsString;
 use std::path::{self, PathBuf};
 use std::sync::Arc;
@@ -118,15 +117,10 @@ impl EngineArgs {
 
         // The kits are built here, because compute nodes may have no network, and because a failed
         // build should not be repeated for each student.
-        let mut submitted = BTreeSet::new();
-        for upload in uploads {
-            if let Ok(submission) = class.submission(&upload.key) {
-                submitted.extend(submission.exercises.into_keys());
-            }
-        }
+        let gradings = |id: &_| Upload::count_with_exercise(uploads, id);
         let mut needed = Catalog::clone(catalog);
-        needed.packages.retain(|id, _| submitted.contains(id));
-        kit::build(grader.env.course.clone(), &needed, common)?;
+        needed.packages.retain(|id, _| gradings(id) > 0);
+        kit::build(grader.env.course.clone(), &needed, gradings, common)?;
 
         if self.engine == Engine::Local {
             return grade_here(class, uploads, grader, catalog, common);
@@ -180,7 +174,7 @@ impl HostArgs {
         seed: u64,
         common: &Common,
     ) -> Result<Grader, CliError> {
-        let machine = session::Machine::new(common, self.sandbox.into())?.with_optimised_judges();
+        let machine = session::Machine::new(common, self.sandbox.into())?;
         let options = RunOptions {
             seed,
             shrink: true,

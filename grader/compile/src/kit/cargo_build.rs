@@ -105,8 +105,8 @@ impl Build<'_> {
     /// can change a verdict.
     ///
     /// The result has the packages that a student's process links, and the reference, whose running
-    /// time sets the time limits after a hang. If another exercise has a judge, [`OFTEN_ALLOWED`]
-    /// are added. The dependencies of all these packages are included.
+    /// time counts in checks with real deadlines. If another exercise has a judge,
+    /// [`OFTEN_ALLOWED`] are added. The dependencies of all these packages are included.
     fn always_optimised<'m>(&self, metadata: &'m Metadata) -> BTreeSet<&'m PackageId> {
         let id = self.exercise;
 

@@ -96,7 +96,7 @@ impl ExerciseKit {
     }
 
     /// Returns whether the judge, if there is one, is at least as optimised as `wanted`.
-    pub(super) fn serves(&self, wanted: JudgeBuild) -> bool {
+    pub(crate) fn serves(&self, wanted: JudgeBuild) -> bool {
         self.judged.is_none() || self.judge_build >= wanted
     }
 

@@ -20,16 +20,31 @@ use moulinette_model::ids::ExerciseId;
 /// must not use the reference either.
 const JUDGE_DEPENDENCIES: [&str; 2] = ["judge", "proptest"];
 
+/// The number of gradings of one exercise that together save the time that optimising its judge
+/// takes. See docs/speed.md.
+const MIN_GRADINGS_TO_OPTIMISE: usize = 40;
+
 /// Whether judges are compiled with optimisation. An optimised judge can also be used where an
 /// unoptimised judge is asked for.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum JudgeBuild {
-    /// The judge builds quickly, which suits an author or a student who waits for one grading.
+    /// The judge builds quickly, which suits a few gradings.
     #[default]
     Unoptimised,
-    /// The judge runs quickly, which suits a class or a handout.
+    /// The judge runs quickly, which suits a large class or a handout.
     Optimised,
+}
+
+impl JudgeBuild {
+    /// Returns the build with which this number of `gradings` of one exercise ends soonest.
+    pub fn for_gradings(gradings: usize) -> Self {
+        if gradings >= MIN_GRADINGS_TO_OPTIMISE {
+            Self::Optimised
+        } else {
+            Self::Unoptimised
+        }
+    }
 }
 
 /// The manifests of the two Cargo packages into which an exercise's hidden checks are split: the
