@@ -1,9 +1,4 @@
 //! Packs the files that the program embeds, and computes the digest of the engine.
-//!
-//! In a checkout, the files are read from their places in the repository. A published Cargo package
-//! holds only this folder, so it has copies of the files in `embedded/`, where `.in` is added to
-//! the names that cargo reserves. `cargo package` makes those copies from symbolic links. A
-//! checkout needs no links.
 
 use std::collections::BTreeSet;
 use std::error::Error;
@@ -44,24 +39,16 @@ fn main() {
 fn run() -> Result<()> {
     let package = PathBuf::from(env::var_os("CARGO_MANIFEST_DIR").expect("cargo sets it"));
     let out = PathBuf::from(env::var_os("OUT_DIR").expect("cargo sets it"));
-
-    // This script runs either in a checkout of the repository, or in a published Cargo package. The
-    // published package lacks nested crates such as `runner`, and the folder above it is not the
-    // repository, so it has its own copies of the files to embed.
-    let is_checkout = package.join("runner/Cargo.toml").is_file();
-    let root = match package.parent() {
-        Some(repository) if is_checkout => repository.to_owned(),
-        _ => packaged_files(&package)?,
-    };
+    let root = package.parent().expect("the package is in the repository");
 
     // The runtimes are the `judge` and `runner` crates, which every course needs.
     // `pack` joins the files at or below the given paths into one blob.
-    fs::write(out.join("runtimes.bin"), pack(&root, &RUNTIMES)?)?;
+    fs::write(out.join("runtimes.bin"), pack(root, &RUNTIMES)?)?;
 
-    // Only a checkout has the built-in course. Otherwise the blob is empty.
-    let has_course = is_checkout && env::var_os("CARGO_FEATURE_COURSE").is_some();
+    // Without the built-in course, the blob is empty.
+    let has_course = env::var_os("CARGO_FEATURE_COURSE").is_some();
     let course_folders: &[&str] = if has_course { &COURSE } else { &[] };
-    fs::write(out.join("course.bin"), pack(&root, course_folders)?)?;
+    fs::write(out.join("course.bin"), pack(root, course_folders)?)?;
 
     // Copy the document that the command `policy` prints, in each language. `watch` makes cargo run
     // this script again when the file changes.
@@ -73,40 +60,18 @@ fn run() -> Result<()> {
     }
 
     let mut hasher = DefaultHasher::new();
-    // A published crate never changes, so its version is enough to identify its code.
-    env::var_os("CARGO_PKG_VERSION").hash(&mut hasher);
-    if is_checkout {
-        hash_engine(&root, &mut hasher)?;
-    }
+    hash_engine(root, &mut hasher)?;
     let digest = hasher.finish();
     println!("cargo::rustc-env=MOULINETTE_ENGINE_DIGEST={digest:016x}");
 
     Ok(())
 }
 
-/// Returns the folder in which the published Cargo package at `package` has its copies of the
-/// repository's files.
-fn packaged_files(package: &Path) -> Result<PathBuf> {
-    let root = package.join("embedded");
-
-    // Where a checkout lacks symbolic links, git writes a text file in place of each.
-    if !root.join("grader/runner/src").is_dir() {
-        let message = "this package was made from a checkout without symbolic links, so \
-            `embedded/` lacks the runtimes; run `cargo package` in a clone that was made with \
-            `git clone -c core.symlinks=true`";
-        return Err(message.into());
-    }
-    Ok(root)
-}
-
 /// Returns a blob of the files at or below `parts`, in the format of `moulinette_course::embedded`.
 fn pack(root: &Path, parts: &[&str]) -> Result<Vec<u8>> {
     let mut files = Vec::new();
     for part in parts {
-        let mut path = root.join(part);
-        if !path.exists() {
-            path.add_extension("in");
-        }
+        let path = root.join(part);
         watch(&path);
         collect_files(&path, &mut files)?;
     }
@@ -115,19 +80,10 @@ fn pack(root: &Path, parts: &[&str]) -> Result<Vec<u8>> {
     let mut blob = Vec::new();
     for file in &files {
         let path = file.strip_prefix(root)?.to_string_lossy();
-        push_field(&mut blob, real_name(&path).as_bytes())?;
+        push_field(&mut blob, path.as_bytes())?;
         push_field(&mut blob, &read(file)?)?;
     }
     Ok(blob)
-}
-
-/// Returns `path` without the suffix `.in`, which the copies of `Cargo.toml` and `Cargo.lock` have
-/// in a published Cargo package.
-fn real_name(path: &str) -> &str {
-    match path.strip_suffix(".in") {
-        Some(name) if name.ends_with("Cargo.toml") || name.ends_with("Cargo.lock") => name,
-        _ => path,
-    }
 }
 
 /// Appends the length of `field`, as four bytes in little-endian order, and then `field` itself.

@@ -1,4 +1,4 @@
-//! The build script digests only code that can change a result, and needs no symbolic links.
+//! The build script digests only code that can change a result.
 
 use std::fs;
 use std::path::Path;
@@ -51,7 +51,7 @@ version = "charts-1"
 source = "registry"
 "#;
 
-/// A small repository without links, and the compiled build script.
+/// A small repository, and the compiled build script.
 struct Repository(TempDir);
 
 impl Repository {
@@ -81,11 +81,11 @@ impl Repository {
         fs::write(file, text).expect("it can be written");
     }
 
-    /// Runs the script for the package in `folder`, and returns its last instruction to cargo.
-    fn build(&self, folder: &str) -> String {
+    /// Runs the script, and returns its last instruction to cargo.
+    fn build(&self) -> String {
         let root = self.0.path();
         let output = Command::new(root.join("script"))
-            .env("CARGO_MANIFEST_DIR", root.join(folder))
+            .env("CARGO_MANIFEST_DIR", root.join("grader"))
             .env("OUT_DIR", root)
             .output()
             .expect("the script runs");
@@ -96,9 +96,9 @@ impl Repository {
 
     /// Writes a file, and returns whether that changes the digest.
     fn changes_digest(&self, path: &str, text: &str) -> bool {
-        let before = self.build("grader");
+        let before = self.build();
         self.write(path, text);
-        let after = self.build("grader");
+        let after = self.build();
 
         assert!(after.contains("MOULINETTE_ENGINE_DIGEST="), "{after}");
         before != after
@@ -146,15 +146,4 @@ fn a_crate_counts_as_soon_as_the_engine_depends_on_it() {
     repository.write("Cargo.lock", &lockfile);
 
     assert!(repository.changes_digest("grader/report/src/page.rs", CODE));
-}
-
-#[test]
-fn a_package_made_without_links_is_refused() {
-    let repository = Repository::new();
-    repository.write("package/embedded/grader/runner/src", "../../../runner/src");
-
-    let instruction = repository.build("package");
-
-    assert!(instruction.starts_with("cargo::error="), "{instruction}");
-    assert!(instruction.contains("symbolic links"), "{instruction}");
 }

@@ -54,24 +54,3 @@ fn a_course_adds_its_crates_to_the_built_in_ones() {
     assert!(workspace.dependencies.contains_key("proptest"));
     assert_eq!(course.below("reference").count(), 0);
 }
-
-/// Only a package reads `embedded/`, so nothing else would notice a missing link.
-#[test]
-fn a_package_gets_every_file_of_the_runtimes() {
-    let links = repository().join("grader/embedded");
-    // Without symbolic links, each is a text file.
-    if sandbox::testing::lacks("symbolic-links", links.join("POLICY.md").is_symlink()) {
-        return;
-    }
-
-    let course = Course::embedded(moulinette::embedded());
-    let mut paths = vec!["Cargo.toml", "Cargo.lock", "POLICY.md", "docs/policy.fr.md"];
-    for folder in &RUNTIMES[2..] {
-        paths.extend(course.below(folder).map(|(path, _)| path));
-    }
-
-    for path in paths {
-        let is_linked = links.join(path).is_file() || links.join(format!("{path}.in")).is_file();
-        assert!(is_linked, "add a link to {path} in grader/embedded");
-    }
-}
