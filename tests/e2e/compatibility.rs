@@ -49,14 +49,6 @@ fn unpack(archive: &Path) -> TempDir {
     folder
 }
 
-/// Unpacks the versions that recorded `path`, which older ones lack. There is at least one.
-fn versions_with(path: &str) -> Vec<(String, TempDir)> {
-    let mut versions = versions();
-    versions.retain(|(_, site)| site.path().join(path).exists());
-    assert!(!versions.is_empty(), "no version has recorded `{path}`");
-    versions
-}
-
 /// Runs the program in `site`, and requires that it succeeds. Spaces separate the arguments.
 fn run(site: &TempDir, arguments: &str) {
     let mut command = command();
@@ -124,7 +116,7 @@ fn a_recorded_scorecard_is_read_without_loss() {
 
 #[test]
 fn a_recorded_class_is_not_scored_with_a_renamed_check() {
-    for (_, site) in versions_with("class/marks") {
+    for (_, site) in versions() {
         let path = site.path().join("course/exercises/example/checks.rs");
         let checks = fs::read_to_string(&path).unwrap();
         fs::write(path, checks.replacen("\nfn ", "\nfn renamed_", 1)).unwrap();
@@ -140,7 +132,7 @@ fn a_recorded_class_is_not_scored_with_a_renamed_check() {
 
 #[test]
 fn a_recorded_class_is_scored_again_with_the_same_grades() {
-    for (version, site) in versions_with("class/marks") {
+    for (version, site) in versions() {
         let grades = site.path().join("class/grades.csv");
         let recorded = read_rows(&grades);
         assert_eq!(recorded.as_array().unwrap().len(), 5);
@@ -160,7 +152,7 @@ fn a_recorded_class_is_scored_again_with_the_same_grades() {
 
 #[test]
 fn recorded_checks_lints_and_comments_reach_the_report() {
-    for (version, site) in versions_with("class/marks") {
+    for (version, site) in versions() {
         run(&site, "rescore class --course course --apply");
 
         let path = site.path().join("class/reports/example-wrong.html");
@@ -177,7 +169,7 @@ fn recorded_checks_lints_and_comments_reach_the_report() {
 
 #[test]
 fn a_recorded_term_gets_the_same_totals() {
-    for (version, site) in versions_with("totals.csv") {
+    for (version, site) in versions() {
         run(&site, "term class exams.csv --course course --output term");
 
         let recorded = read_rows(&site.path().join("totals.csv"));
@@ -189,7 +181,7 @@ fn a_recorded_term_gets_the_same_totals() {
 
 #[test]
 fn a_recorded_upload_stays_one_attempt_when_it_is_read_again() {
-    for (version, site) in versions_with("class/marks") {
+    for (version, site) in versions() {
         let class = Class::open(&site.path().join("class")).unwrap();
         for upload in class.uploads() {
             for (id, files) in class.sources(upload).unwrap() {
@@ -225,13 +217,38 @@ fn read_files(folder: &Path) -> BTreeMap<PathBuf, Vec<u8>> {
     files
 }
 
+/// Unpacks the files of version 2.0, and makes the state in `file` look like a state of version 1.
+fn unpack_with_old_state(file: &str) -> TempDir {
+    let site = unpack(&repository().join("tests/compatibility/2.0.0.tar.gz"));
+    replace(&site, file, r#""is_of_version_1_1": false,"#, "");
+    site
+}
+
+fn replace(site: &TempDir, file: &str, old: &str, new: &str) {
+    let path = site.path().join(file);
+    let text = fs::read_to_string(&path).expect("the file is readable");
+    assert!(text.contains(old), "{file} lacks `{old}`");
+    fs::write(path, text.replace(old, new)).expect("the file is writable");
+}
+
+/// Runs the program in `site` with the recorded course, and returns the message of the refusal.
+fn run_refused(site: &TempDir, arguments: &str) -> String {
+    let mut command = command();
+    command.args(arguments.split(' ')).current_dir(site);
+    command.args(["--course", "course"]);
+    finish(command).expect(2).stderr
+}
+
 #[test]
-fn a_class_of_version_1_0_is_refused_unchanged() {
-    let (_, site) = versions().remove(0);
+fn a_class_of_version_1_is_refused_unchanged() {
+    let site = unpack_with_old_state("class/class.json");
+    fs::create_dir_all(site.path().join("uploads/ada")).unwrap();
+    fs::write(site.path().join("uploads/ada/lib.rs"), "").unwrap();
     let recorded = read_files(&site.path().join("class"));
 
     for arguments in [
         "cohort --output class",
+        "cohort uploads --output class",
         "merge class --output class",
         "merge class --output merged",
         "rescore class",
@@ -240,17 +257,15 @@ fn a_class_of_version_1_0_is_refused_unchanged() {
         "history class 1",
         "history class --restore 1",
         "mark class",
+        "mark class --invite ada",
+        "sync class",
         "similarity class",
         "term class --output term",
         "diff class class",
     ] {
-        let mut command = command();
-        command.args(arguments.split(' ')).current_dir(&site);
-        command.args(["--course", "course"]);
-
-        let error = finish(command).expect(2).stderr;
+        let error = run_refused(&site, arguments);
         let has_advice =
-            error.contains("cohort --output class") && error.contains("moulinette 1.1");
+            error.contains("rescore class --apply") && error.contains("moulinette 2.0");
         assert!(has_advice, "{arguments}: {error}");
         assert!(
             read_files(&site.path().join("class")) == recorded,
@@ -259,90 +274,28 @@ fn a_class_of_version_1_0_is_refused_unchanged() {
     }
 }
 
-/// Unpacks the class that `tests/compatibility/hand-marks/record` wrote with version 1.1.
-fn hand_marked_class() -> TempDir {
-    unpack(&repository().join("tests/compatibility/hand-marks/1.1.0.tar.gz"))
-}
+#[test]
+fn a_state_of_version_1_is_listed_but_not_used() {
+    let site = unpack_with_old_state("class/history/0001.json");
+    run(&site, "history class 1");
+    run(&site, "rescore class --course course");
 
-/// Returns each student's ID, status, mark and attempt.
-fn read_marks(site: &TempDir) -> Vec<String> {
-    let mut lines = Vec::new();
-    let rows = read_rows(&site.path().join("class/grades.csv"));
-    for row in rows.as_array().expect("the rows are a list") {
-        let columns = ["id", "status", "mark", "attempt"];
-        let cells = columns.map(|column| row[column].as_str().expect("a cell is text"));
-        lines.push(cells.join(" "));
-    }
-    lines
+    let error = run_refused(&site, "history class --restore 1");
+    assert!(error.contains("choose a later state"), "{error}");
+
+    // The sheet names state 1, and becomes an old copy once the work has changed.
+    let old = r#""same_work_since": 1"#;
+    replace(&site, "class/class.json", old, &old.replace('1', "2"));
+    replace(&site, "class/hand-marks.csv", "Five,,,", "Five,,3,");
+    let error = run_refused(&site, "rescore class --apply");
+    assert!(error.contains("old copy from state 1"), "{error}");
 }
 
 #[test]
-fn hand_marks_and_adjustments_that_version_1_1_applied_stay() {
-    let site = hand_marked_class();
-    let recorded = read_marks(&site);
-    let last_state = names(&site.path().join("class/history")).len();
+fn a_scorecard_of_version_1_is_refused() {
+    let site = unpack(&repository().join("tests/compatibility/2.0.0.tar.gz"));
+    replace(&site, "scorecard.json", r#""2.0.0""#, r#""1.1.0""#);
 
-    for arguments in [
-        "rescore class --course course --apply",
-        &format!("history class --course course --restore {last_state}"),
-        "merge class --course course --output class",
-    ] {
-        run(&site, arguments);
-        assert_eq!(read_marks(&site), recorded, "{arguments}");
-    }
-
-    for student in ["answer", "both", "confirmed", "member"] {
-        let path = site.path().join(format!("class/reports/{student}.html"));
-        let report = fs::read_to_string(path).unwrap();
-        assert!(
-            report.contains(&format!("Comment for {student}")),
-            "{student}"
-        );
-    }
-}
-
-#[test]
-fn hand_marks_of_version_1_1_wait_once_an_answer_changes_again() {
-    let site = hand_marked_class();
-    let mut expected = read_marks(&site);
-    let grade = "cohort uploads --course course --output class";
-    run(&site, grade);
-    assert_eq!(read_marks(&site), expected);
-
-    let answer = site.path().join("uploads/answer/alpha/ANSWER.md");
-    fs::write(answer, "A third answer").unwrap();
-    run(&site, grade);
-
-    let index = expected
-        .iter()
-        .position(|line| line.starts_with("answer graded"));
-    expected[index.unwrap()] = "answer awaiting  2".to_owned();
-    assert_eq!(read_marks(&site), expected);
-}
-
-#[test]
-fn downloads_that_version_1_1_has_graded_change_nothing() {
-    let site = unpack(&repository().join("tests/compatibility/resubmissions/1.1.0.tar.gz"));
-    let grades = site.path().join("class/grades.csv");
-    let recorded = read_rows(&grades);
-
-    for number in [2, 1, 2] {
-        let input = format!("download-{number} --moodle-worksheet worksheet-{number}.csv");
-        run(
-            &site,
-            &format!("cohort {input} --course course --output class"),
-        );
-
-        let rows = read_rows(&grades);
-        for index in 0..3 {
-            for column in ["id", "status", "mark", "attempts", "submitted_at"] {
-                let cell = rows[index].get(column).expect("the column exists");
-                assert_eq!(*cell, recorded[index][column], "{input}: {}", rows[index]);
-            }
-
-            // The class has the upload from each time in the worksheets.
-            let attention = rows[index]["attention"].as_str().unwrap();
-            assert!(!attention.contains("time"), "{input}: {}", rows[index]);
-        }
-    }
+    let error = run_refused(&site, "report scorecard.json");
+    assert!(error.contains("scorecard of moulinette 1"), "{error}");
 }

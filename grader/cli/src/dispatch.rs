@@ -9,8 +9,8 @@ use clap::{ArgMatches, FromArgMatches, ValueEnum};
 use crate::args::{self, Cli, Command};
 use crate::{
     CliError, Common, Exit, Program, SandboxArg, catalog, cohort, doctor, explain, grade, handout,
-    history, init, kit, mark, new, output, removed_options, replay, report, rescore, rubric,
-    sample, schema, similarity, sync, term, verify, watch,
+    history, init, kit, mark, new, output, replay, report, rescore, rubric, sample, schema,
+    similarity, sync, term, verify, watch,
 };
 use moulinette_host::{advice, cache, signals, waiting};
 use moulinette_model::command_line::{self, Context};
@@ -22,10 +22,7 @@ pub fn main(program: Program) -> ExitCode {
     // Make the embedded files available to all commands, through `Program::current`.
     program.install();
 
-    let matches = match args::command().try_get_matches() {
-        Ok(matches) => matches,
-        Err(error) => return refuse_arguments(&error),
-    };
+    let matches = args::command().get_matches();
     let Cli { command, common } =
         Cli::from_arg_matches(&matches).unwrap_or_else(|error| error.exit());
 
@@ -50,20 +47,6 @@ pub fn main(program: Program) -> ExitCode {
         }
     };
     ExitCode::from(exit.code())
-}
-
-/// Prints why the arguments were not accepted, and returns the exit status. clap also returns the
-/// text of `--help` and `--version` as an `error`.
-fn refuse_arguments(error: &clap::Error) -> ExitCode {
-    // The error does not name the command, so parse the arguments again as far as they are valid.
-    let valid_part = args::command().ignore_errors(true).try_get_matches().ok();
-    let command = valid_part.as_ref().and_then(ArgMatches::subcommand_name);
-
-    let Some(message) = removed_options::explain(error, command) else {
-        error.exit();
-    };
-    output::complain(&message);
-    ExitCode::from(Exit::Usage.code())
 }
 
 /// Collects the options of this run, such as `--course`, that must be repeated when a message

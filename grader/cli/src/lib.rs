@@ -5,7 +5,6 @@
 //! arguments, and a `run` function. The commands share these modules:
 //!
 //! - `args.rs` lists the commands, and `options.rs` has the global options.
-//! - `removed_options.rs` says what replaces the options of version 1 that are gone.
 //! - `error.rs` defines the errors and their exit statuses.
 //! - `session.rs` opens the course and the host, and `selection.rs` chooses the exercises.
 //! - `output.rs` prints, and `destination.rs` writes report files.
@@ -34,7 +33,6 @@ mod options;
 mod output;
 mod program;
 mod progress;
-mod removed_options;
 mod replay;
 mod report;
 mod rescore;

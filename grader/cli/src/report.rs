@@ -271,10 +271,6 @@ pub(super) fn run(args: &ReportArgs, common: &Common) -> Result<Exit, CliError> 
         );
     }
 
-    if args.output.audience == AudienceArg::Student {
-        card.remove_stored_durations();
-    }
-
     let mut reports = args.output.open(None, common)?;
     if let Some(path) = &args.scorecard {
         if reports.files.iter().any(|(_, file)| file.replaces(path)) {
@@ -315,12 +311,21 @@ pub(super) fn read_scorecard(given: Option<&Path>, common: &Common) -> Result<Sc
         Err(error) => return Err(CliError::usage(error)),
     };
 
-    serde_json::from_slice(&bytes).map_err(|error| {
+    let card: Scorecard = serde_json::from_slice(&bytes).map_err(|error| {
         CliError::Usage(format!(
             "`{}` is not a valid scorecard: {error}; give one that the `--output` of `grade` wrote",
             path.display()
         ))
-    })
+    })?;
+
+    // Version 1 did not say which checks are secret, so its scorecards cannot be redacted.
+    if card.grader.starts_with("1.") {
+        return Err(CliError::Usage(format!(
+            "`{}` is a scorecard of moulinette 1; grade the submission again, or use moulinette 2.0",
+            path.display()
+        )));
+    }
+    Ok(card)
 }
 
 /// Returns `options` with the colours and the width that suit standard output.

@@ -107,7 +107,7 @@ fn order_by_sequence(first: &Upload, second: &Upload) -> Ordering {
 
 /// Returns the time that the current roster gives for `attempt`. Call this before the function
 /// [`date`], which overwrites the roster's times in `student`.
-pub(super) fn roster_time(student: &Student, attempt: &Attempt) -> Option<Timestamp> {
+fn roster_time(student: &Student, attempt: &Attempt) -> Option<Timestamp> {
     attempt.submitted_at.or(student.submitted_at)
 }
 
@@ -225,11 +225,8 @@ fn report_unused_time(student: &mut Student, uploads: &[Upload], arrival: &Arriv
         let Some(time) = roster_time(student, attempt) else {
             continue;
         };
-        let is_used = student.attempts.iter().any(|other| {
-            let combined = uploads[other.upload].combined.as_ref();
-            stored_time(student, other, uploads) == Some(time)
-                || combined.is_some_and(|combined| combined.times.contains(&time))
-        });
+        let mut attempts = student.attempts.iter();
+        let is_used = attempts.any(|other| stored_time(student, other, uploads) == Some(time));
         if !is_used {
             let mut attempts = student.attempts.iter();
             let is_later = attempts.all(|other| stored_time(student, other, uploads) < Some(time));
@@ -270,7 +267,6 @@ fn add_repeated(students: &mut [Student], uploads: &mut Vec<Upload>, download: u
         uploads.push(Upload {
             download,
             roster_times: BTreeMap::new(),
-            combined: None,
             ..uploads[original].clone()
         });
         uploads[original].is_current = false;

@@ -16,7 +16,6 @@ pub enum Concern {
     /// Uploads, identities, settings or the LMS contradict each other.
     Conflict,
     /// An upload could not be matched to a student with certainty. The roster must say whose it is.
-    #[serde(alias = "doubtful")]
     Unmatched,
     /// The student has uploaded files to Moodle, but has not submitted them.
     #[serde(rename = "draft")]
@@ -34,7 +33,6 @@ pub enum Concern {
     Empty,
     /// A hand mark, a comment, an adjustment or a choice is not applied, because it was made for
     /// other work, disagrees with another marker's, or has a mistake.
-    #[serde(alias = "adjustment", alias = "marking")]
     Decision,
     /// The attempt that counts may not be the attempt that the student meant to be graded.
     Attempts,
@@ -67,16 +65,5 @@ impl Attention {
             concern,
             text: text.into(),
         }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn kinds_that_version_1_1_stored_are_readable() {
-        let kinds: Vec<Concern> = serde_json::from_str(r#"["doubtful", "draft"]"#).unwrap();
-        assert_eq!(kinds, [Concern::Unmatched, Concern::Unsubmitted]);
     }
 }

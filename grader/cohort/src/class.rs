@@ -26,9 +26,10 @@ use moulinette_submission::load::{LoadOutcome, OtherFiles, Submission};
 
 mod error;
 mod same_checks;
-mod upgrade;
+mod version;
 
 pub(super) use error::{ClassError, ResultsError};
+pub(super) use version::is_of_version_1;
 
 const LOCK: &str = ".moulinette-class.lock";
 /// The folder of raw results, which are named by [`Class::results_key`].
@@ -119,21 +120,19 @@ impl Class {
             return Ok(None);
         }
 
+        Self::refuse_version_1(dir)?;
         let Some(state) = read_state(&path, remedy)? else {
             return Ok(None);
         };
-        if state.is_of_version_1_0 {
-            let dir = dir.to_owned();
-            return Err(ClassError::ClassOfVersion1_0 { dir }.into());
-        }
-        Ok(Some(Self::with_stored_state(dir, state)))
+        let dir = dir.to_owned();
+        Ok(Some(Self { dir, state }))
     }
 
     /// Creates `dir`, readable by this user alone, and locks it until the returned file is closed.
     /// If another process holds the lock, calls `on_wait` once and waits.
     pub(super) fn lock(dir: &Path, on_wait: impl FnOnce()) -> Result<File, CohortError> {
         refuse_foreign_directory(dir)?;
-        Self::refuse_version_1_0(dir)?;
+        Self::refuse_version_1(dir)?;
         lock_file(dir, LOCK, on_wait)
     }
 
@@ -369,8 +368,8 @@ fn try_lock(file: &File) -> bool {
     !matches!(file.try_lock(), Err(TryLockError::WouldBlock))
 }
 
-/// Reads `class.json` or a copy of it in the history.
-pub(super) fn read_state(path: &Path, remedy: Remedy) -> Result<Option<ClassState>, StorageError> {
+/// Reads `class.json`.
+fn read_state(path: &Path, remedy: Remedy) -> Result<Option<ClassState>, StorageError> {
     match storage::read(path) {
         Ok(Some(bytes)) => parse_state(path, &bytes, remedy).map(Some),
         Ok(None) => Ok(None),
@@ -402,7 +401,7 @@ pub(super) fn parse_state(
 
 fn encode(key: &str, contents: impl Serialize) -> io::Result<Vec<u8>> {
     let stored = Stored {
-        format: Format::V2,
+        format: Format::V3,
         key: key.to_owned(),
         contents,
     };

@@ -253,7 +253,7 @@ impl ClassState {
             old.is_current = false;
         }
 
-        for upload in self.remove_combined_uploads(uploads) {
+        for upload in uploads {
             // Remember the LMS that the class uses. `Folders` means that the upload came from none.
             if upload.found.platform != Platform::Folders {
                 self.platform = upload.found.platform;
@@ -282,48 +282,6 @@ impl ClassState {
             }
             known.read_again(upload);
         }
-    }
-
-    /// Returns the `uploads` of a download, except those that moulinette 1.1 has seen and did not
-    /// count as attempts of their own. Such an upload must neither become an attempt now, nor
-    /// replace the files or the time of the attempt that was marked.
-    fn remove_combined_uploads(&self, uploads: Vec<Upload>) -> Vec<Upload> {
-        let mut remaining = Vec::new();
-        let mut removed_names = BTreeSet::new();
-        for (index, upload) in uploads.iter().enumerate() {
-            let known = self.uploads.iter().rfind(|old| old.is_same(upload));
-            if known.is_none() && self.was_combined(upload, &uploads[index + 1..]) {
-                removed_names.insert(&upload.name);
-                continue;
-            }
-
-            // The remarks on the attempts within an upload must not name a removed attempt.
-            let mut upload = upload.clone();
-            if let Some(known) = known
-                && removed_names.contains(&upload.name)
-            {
-                upload.found.notes.clone_from(&known.found.notes);
-                upload.found.version.clone_from(&known.found.version);
-            }
-            remaining.push(upload);
-        }
-        remaining
-    }
-
-    /// Returns whether moulinette 1.1 has seen `upload`, although the class has no attempt with its
-    /// files. `following` are the uploads that come after `upload` in its download.
-    fn was_combined(&self, upload: &Upload, following: &[Upload]) -> bool {
-        // Of `hw.zip` and `hw-1.zip` with the same sources, 1.1 stored only the later archive. The
-        // fingerprint covers both archives, and so shows that 1.1 had the earlier archive too.
-        let fingerprint = &upload.found.fingerprint;
-        let came_with = |old: &Upload| {
-            old.name == upload.name
-                && old.found.fingerprint == *fingerprint
-                && following.iter().any(|later| old.combines(later))
-        };
-
-        let mut stored = self.uploads.iter();
-        upload.error.is_none() && stored.any(|old| old.combines(upload) || came_with(old))
     }
 
     /// Returns the name of the team that the authors of `upload` formed in an earlier upload.

@@ -162,9 +162,8 @@ impl Class {
     /// Returns the key of the stored files that are not graded, for this `version` of an upload.
     /// The key is empty if no such files are stored.
     ///
-    /// The key may be missing from `version`, because release 1.0 did not store these files. If a
-    /// later download has supplied the files for the same upload, the key of those files is
-    /// returned.
+    /// The key is missing from `version` if the upload was stored without these files. If a later
+    /// download has supplied the files for the same upload, the key of those files is returned.
     fn find_other_files_key<'a>(&'a self, version: &'a str) -> &'a str {
         let (_, key) = work::split_version(version);
         if !key.is_empty() {

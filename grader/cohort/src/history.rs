@@ -8,7 +8,7 @@ use std::path::Path;
 
 use serde::Deserialize;
 
-use super::class::{ClassError, parse_state};
+use super::class::{ClassError, is_of_version_1, parse_state};
 use super::layout::history_file;
 use super::rubrics::Rubrics;
 use super::storage::{self, Remedy, StorageError};
@@ -53,6 +53,10 @@ impl Heading {
 /// Reads the state with this `number` from the history of the class in `dir`.
 pub fn read(dir: &Path, number: u32) -> Result<ClassState, CohortError> {
     let (bytes, _) = read_bytes(dir, number)?;
+    if is_of_version_1(&bytes) {
+        return Err(ClassError::StateOfVersion1 { number }.into());
+    }
+
     let path = history_file(dir, number);
     Ok(parse_state(&path, &bytes, Remedy::ChooseAnotherState)?)
 }

@@ -66,7 +66,7 @@ impl Materials {
         }
 
         Ok(Self {
-            format: Format::V2,
+            format: Format::V3,
             keys,
             catalog: Snapshot::new(course, catalog),
             statements,
@@ -84,7 +84,7 @@ impl Materials {
     }
 
     /// Reads the materials of `class`. Returns `None` unless they are for the class's present
-    /// exercises and checks. A class that version 1.1 wrote has no materials.
+    /// exercises and checks.
     pub fn read(class: &Class) -> Result<Option<Self>, CohortError> {
         let remedy = Remedy::Rescore {
             class: class.dir.clone(),

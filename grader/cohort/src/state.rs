@@ -40,7 +40,6 @@ pub struct ClassState {
     pub(super) graded_with: Option<Settings>,
     /// Whether the instructor chose the exercises with `--exercise`. The class then does not get
     /// exercises that are added to its assignment.
-    #[serde(default)]
     pub(super) has_named_exercises: bool,
     /// The selected assignment, if any.
     pub assignment: Option<String>,
@@ -68,35 +67,20 @@ pub struct ClassState {
     /// The text of `adjustments.toml`.
     pub(super) adjustments: String,
     /// The text of `hand-marks.csv`.
-    #[serde(default)]
     pub(super) hand_marks: String,
     /// The texts of the files in `marks/`.
     #[serde(default, skip_serializing_if = "MarkerFiles::is_empty")]
     pub(super) marks_files: MarkerFiles,
     /// For each decision, such as an adjustment, the versions of the work that the decision is for.
-    #[serde(default)]
     pub(super) judgements: Judgements,
     /// The number of the earliest state since which the uploads and the rubrics to mark have not
     /// changed. A sheet that was written for that state is still up to date.
-    #[serde(default)]
     pub(super) same_work_since: u32,
-    /// Whether moulinette 1.0 graded the class, in which case the state is refused. Release 1.0 did
-    /// not write this key, and release 1.1 sets the key to `false` when it updates a class.
-    #[serde(rename = "has_old_rules", default = "is_old_by_default")]
-    pub(super) is_of_version_1_0: bool,
-    /// Whether moulinette 1.1, which did not write this key, saved the state. See
-    /// `class/upgrade.rs`.
-    #[serde(default = "is_old_by_default")]
-    pub(super) is_of_version_1_1: bool,
     /// The values that settings had earlier, as pairs of a setting's name and a value. Returning to
     /// such a value needs `--confirm`.
     pub(super) superseded: BTreeSet<(String, Option<String>)>,
     /// The texts of the rubrics that the marks were computed with.
     pub rubrics: Rubrics,
-}
-
-fn is_old_by_default() -> bool {
-    true
 }
 
 /// The description of one state in the history of a class.
@@ -155,7 +139,7 @@ pub struct Settings {
     /// The version of the compiler.
     pub toolchain: String,
     /// The [version](checks::EXPANSION_VERSION) of the code that was generated from `checks.rs`.
-    /// It is 0 in a class of 1.1, and then left out, since the names of results depend on it.
+    /// An unknown version is 0, and is left out, since the names of stored results depend on it.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub(crate) expansion: u32,
 }

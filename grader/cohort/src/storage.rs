@@ -27,10 +27,10 @@ const SHARED_FILE: u32 = 0o660;
 /// another version is refused.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Format {
-    /// Version 2.
+    /// Version 3. The files of moulinette 2.0 are read as this version.
     #[default]
-    #[serde(rename = "moulinette.class/2")]
-    V2,
+    #[serde(rename = "moulinette.class/3", alias = "moulinette.class/2")]
+    V3,
 }
 
 /// Whether a write waits for the disk.

@@ -221,9 +221,6 @@ pub struct Upload {
     /// graded. The map is empty if those files are not known.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub(crate) other_texts: OtherTexts,
-    /// The uploads that moulinette 1.1 counted as this one attempt, if 1.1 stored the attempt.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(crate) combined: Option<CombinedUploads>,
     /// The name of the authors' team, if the same authors have handed in together before.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) team: Option<String>,
@@ -240,16 +237,6 @@ pub struct Upload {
     /// The students whose time in `roster_times` is that of a draft, and not of its submission.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub(crate) draft_times: BTreeSet<StudentId>,
-}
-
-/// The uploads that moulinette 1.1 counted as one attempt, because they have the same graded
-/// sources. They stay one attempt, so that giving their downloads again changes no mark.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct CombinedUploads {
-    /// The digests of the other text files of each upload.
-    pub(crate) other_texts: BTreeSet<OtherTexts>,
-    /// The submission times that rosters gave for the uploads.
-    pub(crate) times: BTreeSet<Timestamp>,
 }
 
 impl Upload {
@@ -301,17 +288,6 @@ impl Upload {
         self.key == other.key || (are_both_read && work::agree(&self.work, &other.work))
     }
 
-    /// Returns whether `other` is one of the uploads that moulinette 1.1 counted as this attempt.
-    pub(super) fn combines(&self, other: &Self) -> bool {
-        let Some(combined) = &self.combined else {
-            return false;
-        };
-        let mut known_texts = combined.other_texts.iter();
-        self.has_same_origin(other)
-            && self.has_same_sources(other)
-            && known_texts.any(|texts| work::agree(texts, &other.other_texts))
-    }
-
     /// Returns the first of `exercises` that the upload was not read for, because the exercise was
     /// added to the class later. The class lacks the upload's files for such an exercise.
     pub(super) fn unread<'a>(
@@ -328,7 +304,7 @@ impl Upload {
     }
 
     /// Returns whether the platform gives both uploads the same name, time and number.
-    pub(super) fn has_same_origin(&self, other: &Self) -> bool {
+    fn has_same_origin(&self, other: &Self) -> bool {
         let has_same_name = self.name == other.name || self.found.is_revealed_as(&other.found);
         let has_same_time = self.found.submitted_at == other.found.submitted_at;
         // Only Canvas's numbers are the same in every download.

@@ -15,9 +15,6 @@ pub enum Gate {
     /// The mark reaches this percentage.
     #[display("--fail-under {_0}")]
     FailUnder(f64),
-    /// Every exercise reaches this percentage. Only scorecards of version 1 have this gate.
-    #[display("--fail-under-each {_0}")]
-    FailUnderEach(f64),
     /// Every critical check passes.
     #[display("--fail-on-critical")]
     FailOnCritical,

@@ -111,7 +111,7 @@ pub enum Visibility {
     #[default]
     Public,
     /// Instructors and markers only.
-    // Version 1.1 called this value `hidden`. Scorecards keep that name, which scripts may read.
+    // Scorecards call this value `hidden`, and scripts may read that name.
     #[serde(rename(serialize = "hidden"), alias = "hidden")]
     Undisclosed,
 }

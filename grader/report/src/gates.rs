@@ -76,11 +76,6 @@ fn reason(card: &Scorecard, result: &GateResult) -> String {
             "gate-mark-below",
             threshold = card.scale.gate_threshold(threshold)
         ),
-        (_, Gate::FailUnderEach(threshold)) => tr!(
-            "gate-each-below",
-            threshold = card.scale.gate_threshold(threshold),
-            names = names
-        ),
         (_, Gate::FailOnCritical) => tr!("gate-critical", names = names),
         (_, Gate::Baseline) => tr!("gate-regressions", names = names),
     }

@@ -226,7 +226,6 @@ fn add_detail(rows: &mut Vec<Row>, verdict: Verdict, detail: &str) {
         Verdict::Crashed => tr!("expected-no-crash"),
         Verdict::Exhausted => tr!("expected-within-limits"),
         Verdict::NotCompiled => tr!("expected-compiles"),
-        // This includes the wrong answers in a scorecard of version 1.1.
         Verdict::Passed | Verdict::Failed | Verdict::NotRun | Verdict::Inconclusive => {
             return add(rows, Label::Remark, detail);
         }

@@ -73,18 +73,3 @@ fn a_blocked_budget_does_not_reveal_a_withheld_result() {
     let early = withhold::before_due(&blocked, &rules, &session(), |_| due).unwrap();
     assert_eq!(early.exercises[0].open().count(), 0);
 }
-
-#[test]
-fn a_stored_scorecard_without_secret_flags_shows_no_time() {
-    let subject = with_secret_test();
-    let timing = |wall_ms| {
-        let results = [results(&subject, |records| records[0].wall_ms = wall_ms)];
-        let mut card = score(&results, &CourseRules::default(), &session());
-        card.exercises[0].checks[0].secret = false;
-
-        card.remove_stored_durations();
-        card.for_audience(Audience::Student).timing
-    };
-
-    assert_eq!(timing(1.0), timing(2.0));
-}

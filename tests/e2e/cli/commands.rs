@@ -48,35 +48,6 @@ fn every_command_explains_itself() {
 }
 
 #[test]
-fn a_removed_option_says_what_to_do_instead() {
-    for (arguments, remedy) in [
-        ("--color never list", "NO_COLOR"),
-        ("kit build --color=always", "CLICOLOR_FORCE"),
-        (
-            "grade . --fail-under-each 50",
-            "`--exercise ID --fail-under PCT`",
-        ),
-        ("rescore class --export-anyway drafts", "unsubmitted"),
-        ("kit prune --dry-run", "no preview"),
-        ("kit prune --keep-days 3", "30 days"),
-        ("report card.json --submission .", "`--report FORMAT=FILE`"),
-        ("similarity class --python python3", "PATH"),
-        ("-q watch --jobs 2", "`taskset`"),
-        ("watch -j2", "`taskset`"),
-    ] {
-        let error = moulinette(arguments.split(' ')).expect(2).stderr;
-        assert!(error.contains("was removed in version 2.0"), "{error}");
-        assert!(error.contains(remedy), "{error}");
-    }
-
-    // This command never had the option.
-    let error = moulinette(["rescore", "class", "--dry-run"])
-        .expect(2)
-        .stderr;
-    assert!(error.contains("unexpected argument"), "{error}");
-}
-
-#[test]
 fn exercises_are_named_as_arguments_or_with_an_option() {
     for command in [&["show"][..], &["rubric", "show"]] {
         let run = |named: &[&str]| moulinette([command, named].concat()).expect(0).stdout;

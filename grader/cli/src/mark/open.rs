@@ -53,7 +53,7 @@ fn choose_parts(class: &Class, common: &Common) -> Result<(CourseParts, Option<S
         Err(error) => error.message(),
     };
 
-    // A class of version 1.1 has stored no parts, so it must use the course as it is.
+    // A class without stored parts must use the course as it is.
     let Some(materials) = Materials::read(class)? else {
         let parts = from_course.map_err(|error| require_course(&class.dir, &error))?;
         return Ok((parts, None));
@@ -86,8 +86,8 @@ fn read_course(class: &Class, common: &Common) -> Result<CourseParts, CliError> 
 /// be read.
 fn require_course(dir: &Path, error: &CliError) -> CliError {
     CliError::Usage(format!(
-        "{}\nThe class needs its course, because it has no current `materials.json`, which version \
-         1.1 did not write. Run `{}` once with the course; the class can then be marked without it.",
+        "{}\nThe class needs its course, because it has no current `materials.json`. \
+         Run `{}` once with the course; the class can then be marked without it.",
         error.message(),
         advise!("rescore {} --apply", dir.display())
     ))

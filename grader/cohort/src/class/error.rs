@@ -4,24 +4,26 @@ use std::io;
 use std::path::PathBuf;
 
 use crate::StudentId;
-use crate::layout::STATE_FILE;
+use crate::layout::{HAND_MARKS, STATE_FILE};
 use moulinette_model::advise;
 
 /// An argument names a class, or a part of a class, that cannot be used.
 #[derive(Debug, thiserror::Error)]
 pub enum ClassError {
     #[error(
-        "`{dir}` was graded by moulinette 1.0, whose marking rules this version does not have. \
-         Nothing was changed. To bring the class up to date, run `{cohort}` with moulinette 1.1. \
-         That command needs `--course`, unless the class is of the built-in course",
-        cohort = advise!("cohort --output {}", dir.display())
+        "`{dir}` is a class of moulinette 1; first open it with moulinette 2.0, by running \
+         `{rescore}` with that version",
+        rescore = advise!("rescore {} --apply", dir.display())
     )]
-    ClassOfVersion1_0 { dir: PathBuf },
+    ClassOfVersion1 { dir: PathBuf },
+    #[error("state {number} is of moulinette 1, and cannot be read; choose a later state")]
+    StateOfVersion1 { number: u32 },
     #[error(
-        "state {number} follows the marking rules of moulinette 1.0, which this version does not \
-         have; choose a later state"
+        "{HAND_MARKS} is an old copy from state {number}, which is of moulinette 1, so the work that \
+         was marked is unknown; move the file away, rescore the class with `--apply`, and enter the \
+         marks in the new file"
     )]
-    StateOfVersion1_0 { number: u32 },
+    SheetOfVersion1 { number: u32 },
     #[error("you may not read `{dir}`; ask its owner to share it with a group of yours")]
     PermissionDenied { dir: PathBuf },
     #[error("`{dir}` has no {STATE_FILE}; give the `--output` of `cohort`")]

@@ -276,7 +276,7 @@ impl History {
 }
 
 impl LineHistory {
-    /// Returns the exported grade that the LMS last showed. A history of version 1.1 has that grade
+    /// Returns the exported grade that the LMS last showed. A stored history may have that grade
     /// only in `seen`.
     fn last_imported(&self) -> Option<&LmsGrade> {
         let seen = self.seen.as_ref().filter(|_| self.is_ours);

@@ -5,6 +5,7 @@
 
 use super::owners::TEAM_PREFIX;
 use super::{Cell, CellKind, HandSheet, Row};
+use crate::class::ClassError;
 use crate::files::WorkComparer;
 use crate::judged_work::View;
 use crate::judgement::{Judgement, Judgements, Recorder, with_attempt};
@@ -24,7 +25,7 @@ impl HandSheet {
     ) -> Result<Judgements, CohortError> {
         // The author saw the saved state, unless the sheet is an old copy that was written for an
         // earlier state.
-        let state_of_old_copy = self.read_state_of_old_copy(class, saved);
+        let state_of_old_copy = self.read_state_of_old_copy(class, saved)?;
         let mut importer = Importer {
             sheet: self,
             applied_sheet: self.parse_earlier(&saved.hand_marks, class),
@@ -47,14 +48,27 @@ impl HandSheet {
 
     /// Returns the earlier state of the class that this copy of the sheet was written for. Returns
     /// `None` if the work to mark has not changed since then, if the sheet names no state, or if
-    /// that state cannot be read.
-    fn read_state_of_old_copy(&self, class: &Class, saved: &ClassState) -> Option<ClassState> {
-        let number = self.state_number?;
+    /// that state is missing or damaged.
+    fn read_state_of_old_copy(
+        &self,
+        class: &Class,
+        saved: &ClassState,
+    ) -> Result<Option<ClassState>, ClassError> {
+        let Some(number) = self.state_number else {
+            return Ok(None);
+        };
         if number == saved.same_work_since {
-            return None;
+            return Ok(None);
         }
-        let state = history::read(&class.dir, number).ok()?;
-        Some(Class::with_stored_state(&class.dir, state).state)
+
+        // The sheet of a restored state may be an old copy, but has no new cells.
+        let is_edited = class.state.hand_marks != saved.hand_marks;
+        match history::read(&class.dir, number) {
+            Err(CohortError::Class(ClassError::StateOfVersion1 { .. })) if is_edited => {
+                Err(ClassError::SheetOfVersion1 { number })
+            }
+            state => Ok(state.ok()),
+        }
     }
 }
 

@@ -143,8 +143,7 @@ pub(crate) enum Action {
     Reopen,
     /// Creates a deduction, or replaces its definitions in [`Entry::replaces`].
     Deduction(Definition),
-    /// Like `Deduction`, but the points are added. Bonuses and deletions are kinds of their own, so
-    /// that version 1.1 rejects these entries, and does not subtract their points.
+    /// Like `Deduction`, but the points are added.
     Bonus(Definition),
     /// Deletes a deduction, and replaces its definitions in [`Entry::replaces`].
     Deletion(Definition),
@@ -204,7 +203,7 @@ impl Entry {
         action: Action,
     ) -> Self {
         Self {
-            format: Format::V2,
+            format: Format::V3,
             id: id.to_owned(),
             marker: marker.clone(),
             time: Timestamp::now(),

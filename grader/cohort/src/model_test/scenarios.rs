@@ -291,8 +291,8 @@ fn a_lost_state_is_an_error_until_it_is_restored() {
     for (text, message) in [
         (Some(String::new()), "is damaged"),
         (
-            Some(state.replace("class/2", "class/3")),
-            "cannot read (moulinette.class/3)",
+            Some(state.replace("class/3", "class/4")),
+            "cannot read (moulinette.class/4)",
         ),
         (None, "is missing"),
     ] {

@@ -4,7 +4,6 @@ use std::io;
 use std::path::Path;
 
 use super::Update;
-use crate::class::ClassError;
 use crate::layout::{ADJUSTMENTS, STATE_FILE};
 use crate::{Class, ClassState, CohortError, Concern, history, state_numbers, storage};
 
@@ -14,15 +13,7 @@ impl Update {
     ///
     /// Restoring adds a state to the history, and works even if `class.json` is lost.
     pub fn restore(dir: &Path, number: u32, on_wait: impl FnOnce()) -> Result<Self, CohortError> {
-        // A class or a state that moulinette 1.0 wrote cannot be used any more.
-        Class::refuse_version_1_0(dir)?;
         let earlier = history::read(dir, number)?;
-        if earlier.is_of_version_1_0 {
-            return Err(ClassError::StateOfVersion1_0 { number }.into());
-        }
-
-        // Convert a state of release 1.1 to the present format.
-        let earlier = Class::with_stored_state(dir, earlier).state;
         let lock = Class::lock(dir, on_wait)?;
 
         // If `class.json` is lost or damaged, the latest readable state of the history takes its
@@ -94,8 +85,7 @@ fn recover_state(dir: &Path, fallback: &ClassState) -> io::Result<ClassState> {
 
     let mut newest_first = state_numbers(dir)?.into_iter().rev();
     let latest = newest_first.find_map(|number| history::read(dir, number).ok());
-    let latest = latest.unwrap_or_else(|| fallback.clone());
-    let mut state = Class::with_stored_state(dir, latest).state;
+    let mut state = latest.unwrap_or_else(|| fallback.clone());
 
     // Mark the state as unfinished, so that the update writes `class.json` even if nothing changes.
     state.unannounced = Some(Vec::new());

@@ -122,8 +122,6 @@ impl Check {
         let mut accept = None;
         let mut methods = Vec::new();
         if let Some(object) = &object {
-            // The option `length` no longer exists, and gets an error of its own.
-            settings.refuse_removed("length", "remove it; a sequence has up to 30 operations")?;
             methods = all_operations.select(object, settings.take("operations").as_ref())?;
         } else {
             // `accept` is a function that judges the result, in place of a comparison with the

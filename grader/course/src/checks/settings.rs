@@ -161,17 +161,6 @@ impl Settings {
         ))
     }
 
-    /// Fails with `remedy` if the attribute sets `name`, an option that version 2.0 removed.
-    pub(super) fn refuse_removed(&self, name: &str, remedy: &str) -> Result<(), Mistake> {
-        let mut given_names = self.pairs.iter().flat_map(|pair| &pair.names);
-        let Some(given) = given_names.find(|given| *given == name) else {
-            return Ok(());
-        };
-
-        let message = format!("`{name}` was removed in version 2.0");
-        Err(Mistake::new(given, message, remedy))
-    }
-
     /// Fails if a `name = value` of the attribute has not been taken, since `name` is then neither
     /// an argument of the function nor a known option.
     pub(super) fn finish(self) -> Result<(), Mistake> {

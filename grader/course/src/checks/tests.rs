@@ -136,7 +136,7 @@ fn mistake_is_reported_at_its_place() {
         (
             &with_stack("#[check(length = 50)] fn f() -> Opaque {}"),
             "length",
-            "was removed",
+            "neither an argument nor an option",
         ),
         (
             "#[budget(size = 9)] fn f() -> u8 {}",

@@ -106,7 +106,6 @@ gates-undecided =
 gates-met = Gates met: { $gates }
 gate = Gate { $gate }: { $text }
 gate-mark-below = the mark is below { $threshold }
-gate-each-below = exercises below { $threshold }: { $names }
 gate-critical = critical checks fail in { $names }
 gate-regressions = checks no longer pass in { $names }
 gate-undecided-mark = the outcome depends on inconclusive checks, which are not counted against you

@@ -110,7 +110,6 @@ gates-undecided =
 gates-met = Conditions remplies : { $gates }
 gate = Condition { $gate } : { $text }
 gate-mark-below = la note est inférieure à { $threshold }
-gate-each-below = exercices en dessous de { $threshold } : { $names }
 gate-critical = des vérifications critiques échouent dans { $names }
 gate-regressions = des vérifications ne réussissent plus dans { $names }
 gate-undecided-mark = l'issue dépend de vérifications indécises, qui ne vous sont pas reprochées

@@ -60,7 +60,7 @@ fn growth_is_told_in_words_before_the_exponent() {
 }
 
 #[test]
-fn a_failure_of_version_1_1_is_shown_as_it_was_stored() {
+fn a_failure_without_a_reason_shows_its_detail() {
     let mut card = student();
     for check in &mut card.exercises[0].checks {
         check.reason = None;

@@ -27,7 +27,6 @@ impl Scorecard {
             return self;
         }
 
-        // A student's scorecard of version 1.1 still has the seed, so it is redacted again.
         self.audience = Audience::Student;
         self.seed = self.seed.filter(|seed| *seed == PUBLIC_SEED);
         self.before_due = self
@@ -43,19 +42,6 @@ impl Scorecard {
             self.remove_durations();
         }
         self
-    }
-
-    /// Removes the durations from a stored scorecard that is to be shown to a student, unless it
-    /// was redacted in full before it was stored. Version 1.1 did not mark secret checks, so such a
-    /// scorecard may have the times of any number of them.
-    pub fn remove_stored_durations(&mut self) {
-        let has_private_seed = self.seed.is_some_and(|seed| seed != PUBLIC_SEED);
-        if self.audience == Audience::Instructor || has_private_seed {
-            self.remove_durations();
-        }
-        if let Some(card) = &mut self.before_due {
-            card.remove_stored_durations();
-        }
     }
 
     /// Reduces the timing to what a student may see of a grading with secret checks.

@@ -1,0 +1,39 @@
+//! Refuses the classes of moulinette 1, whose marks follow other rules.
+
+use std::path::Path;
+
+use serde::Deserialize;
+
+use super::{Class, ClassError};
+use crate::layout::STATE_FILE;
+use crate::{CohortError, storage};
+
+/// The keys of a stored state that tell which version of moulinette wrote the state.
+#[derive(Deserialize)]
+struct VersionKeys {
+    format: String,
+    /// Versions 1 and 2 name the same format, but only version 2 writes this key.
+    is_of_version_1_1: Option<bool>,
+}
+
+/// Returns whether moulinette 1 wrote `state`, the contents of a `class.json`.
+pub(crate) fn is_of_version_1(state: &[u8]) -> bool {
+    let Ok(keys) = serde_json::from_slice::<VersionKeys>(state) else {
+        return false;
+    };
+    keys.format == "moulinette.class/2" && keys.is_of_version_1_1.is_none()
+}
+
+impl Class {
+    /// Fails if `dir` holds a class of moulinette 1. Nothing is written. A missing or damaged
+    /// `class.json` passes, and is reported when the class is opened.
+    pub fn refuse_version_1(dir: &Path) -> Result<(), CohortError> {
+        if let Ok(Some(state)) = storage::read(&dir.join(STATE_FILE))
+            && is_of_version_1(&state)
+        {
+            let dir = dir.to_owned();
+            return Err(ClassError::ClassOfVersion1 { dir }.into());
+        }
+        Ok(())
+    }
+}
