@@ -1,4 +1,4 @@
-//! Samples graded through the command line get the verdicts and points of their expected.toml.
+//! Samples graded through the command line get the verdicts of their expected.toml.
 //!
 //! This covers a subset; `moulinette verify` covers all samples.
 
@@ -7,7 +7,8 @@ use std::fmt::Write as _;
 use std::{env, fs};
 
 use moulinette_authoring::samples;
-use moulinette_authoring::verify::samples::Expected;
+use moulinette_authoring::verify::samples::{Expected, cases};
+use moulinette_course::catalog::Catalog;
 use serde_json::Value;
 
 use crate::support::{
@@ -18,7 +19,7 @@ use crate::support::{
 const GRADED: usize = 10;
 
 #[test]
-fn the_samples_of_ex00_get_their_verdicts_and_points() {
+fn the_samples_of_ex00_get_their_verdicts() {
     let mut samples = samples();
     samples.retain(|sample| sample.exercise == "ex00");
     assert_as_expected(&samples);
@@ -26,8 +27,17 @@ fn the_samples_of_ex00_get_their_verdicts_and_points() {
 
 #[test]
 #[ignore = "builds many kits"]
-fn samples_get_their_verdicts_and_points() {
+fn samples_get_their_verdicts() {
     assert_as_expected(&chosen(samples()));
+}
+
+#[test]
+fn the_expectations_of_all_samples_agree_with_their_exercises() {
+    let catalog = Catalog::read_with_extensions(checkout(), &[]).unwrap();
+    for package in catalog.packages.values() {
+        let samples = cases(checkout(), package, &catalog.rules).unwrap();
+        assert!(!samples.is_empty());
+    }
 }
 
 fn assert_as_expected(samples: &[Sample]) {
@@ -162,15 +172,6 @@ fn differences(sample: &Sample) -> String {
         .filter(|id| *id != "default" && !checks.contains_key(id.as_str()))
     {
         let _ = writeln!(found, "  {id} is not a check of the exercise");
-    }
-    let points = exercise["percentage"]
-        .as_f64()
-        .expect("an exercise has a mark");
-    let at_most = exercise["percentage_at_most"].as_f64().unwrap_or(points);
-    if at_most < expected.points.min || points > expected.points.max {
-        let min = expected.points.min;
-        let max = expected.points.max;
-        let _ = writeln!(found, "  it gets {points} points instead of {min} to {max}");
     }
     found
 }

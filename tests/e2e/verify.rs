@@ -92,9 +92,6 @@ fn both_sides_of_the_cap_are_verified() {
             .collect::<Vec<_>>()
             .join("\n")
     };
-    edit("rubrics/ex00.toml", &|text| {
-        format!("critical = [\"I1\"]\n{text}")
-    });
     edit("exercises/ex00/exercise.toml", &|text| {
         text + "[[invariant]]\nid = \"I1\"\ntext = \"Ticks count.\"\nchecks = [\"hidden/tick_increments_only_its_node\"]\n"
     });

@@ -1,7 +1,7 @@
 //! Checks that references, templates, mutants and samples get their expected results.
 //!
 //! Verification uses the same stages as grading. A course is valid if verification finds no
-//! problems.
+//! problems. A weakness that an edit of a rubric can cause is a warning, never a problem.
 //!
 //! In these modules, a *case* is a [`VerifyCase`]: a crate together with the results that it must
 //! get. It has nothing to do with the cases of a program.
@@ -48,7 +48,6 @@ use case::{Outcome, VerifyCase};
 use mutants::Mutant;
 pub use results::score_results;
 pub use selection::Selection;
-use warnings::Warning;
 pub use warnings::Warnings;
 use written_tests::Subject;
 
@@ -140,7 +139,7 @@ pub async fn exercise(
     let id = &package.exercise.id;
 
     // 1. Find the problems that show without running anything.
-    let mut problems = files::problems(course, package, rules);
+    let mut problems = files::problems(course, package);
     if let Some(reason) = grader.unsupported(package) {
         let message = format!("cannot be verified: {reason}");
         problems.push(Problem::new(format!("exercises/{id}"), message));
@@ -154,15 +153,23 @@ pub async fn exercise(
     problems.extend(find_leaks(grader, package).await?);
     let plan = Plan::new(course, package, rules, selection, &mut problems);
 
+    let mut warnings = translations::warn_of_missing(course, package, rules);
+    warnings.extend(cap::warn_of_unexplained_checks(package));
+    warnings.extend(samples::warn_of_points(course, id));
+
     // 2. Grade the cases.
     let outcomes = case::run(grader, package, &plan.cases).await?;
 
     // 3. Make the further tests that rely on a correct reference. If selected, the reference is the
     //    case with the index `REFERENCE`.
     let mut proven_tests = None;
-    let mut warnings: Vec<Warning> = Vec::new();
     let is_reference_right = plan.has_reference && outcomes[REFERENCE].is_right();
     if is_reference_right {
+        let reference = &outcomes[REFERENCE];
+        warnings.extend(reference_and_template::warn_of_lost_points(
+            package, rules, reference,
+        ));
+
         // Go a student's way, which builds the solution again. With `--one-in N`, the mutants and
         // samples are divided among N runs of `verify`. This step is needed only once, so only the
         // run that gets the first mutant or sample makes it.
@@ -243,12 +250,15 @@ pub async fn find_leaks(grader: &Grader, package: &Package) -> Result<Vec<Proble
 }
 
 /// Verifies the part of an exercise that one assignment counts. `package` has only the tests of
-/// that part. The reference must pass them all, and the starter must not.
+/// that part. The reference must pass them all.
+///
+/// Returns the problems of the reference, and then the warnings about the starter. A starter that
+/// passes the tests is no problem, because the instructor chooses the tests in course.toml.
 pub async fn part(
     grader: &Grader,
     package: &Package,
     rules: &CourseRules,
-) -> Result<Vec<Problem>, RunError> {
+) -> Result<(Vec<Problem>, Vec<Problem>), RunError> {
     let course = &grader.env.course;
     let reference = reference_and_template::reference_case(course, package, rules);
     let must_fail = Vec::new();
@@ -257,7 +267,10 @@ pub async fn part(
     let mut cases = vec![reference];
     cases.extend(template);
     let outcomes = case::run(grader, package, &cases).await?;
-    Ok(describe_wrong_outcomes(&cases, &outcomes))
+
+    let found = describe_wrong_outcomes(&cases, &outcomes);
+    let is_of_reference = |problem: &Problem| problem.location == cases[REFERENCE].location;
+    Ok(found.into_iter().partition(is_of_reference))
 }
 
 /// Returns a problem for each way in which a verified crate, such as a mutant, did not get its
@@ -310,7 +323,7 @@ impl<'p> Plan<'p> {
                 mutants = valid;
                 // Validate the settings that concern the cap: the core operations, the invariants,
                 // and the mutants that are declared `harmless`.
-                problems.extend(cap::problems(course, package, rules, &mutants));
+                problems.extend(cap::problems(course, package, &mutants));
 
                 // Every check must be seen to fail at least once. So the starter must fail each
                 // check that no mutant or sample is declared to fail.
@@ -325,8 +338,8 @@ impl<'p> Plan<'p> {
         }
 
         // Three cases come first: the reference, the starter (template), and the "core" case. The
-        // core case is the reference with `todo!()` in every function that critical checks must not
-        // call. Selecting cases by name can leave out these three, but `--one-in N` cannot.
+        // core case is the reference with `todo!()` in every function but the core operations.
+        // Selecting cases by name can leave out these three, but `--one-in N` cannot.
         let reference = reference_and_template::reference_case(course, package, rules);
         let has_reference = selection.matches(&reference.location);
         let mut cases = vec![reference];
@@ -340,8 +353,8 @@ impl<'p> Plan<'p> {
         cases.retain(|case| selection.matches(&case.location));
 
         // Each mutant must be caught by its checks. A mutant may give a second case, which tests
-        // the cap. A mutant that is declared `harmless` must pass all critical checks, and a mutant
-        // that is declared `safety` must fail a critical check.
+        // the cap. A mutant that is declared `harmless` must keep all invariants, and a mutant
+        // that is declared `safety` must violate an invariant.
         let mutant_cases = mutants.iter().map(Mutant::case).collect();
         let cap_cases = cap::mutant_cases(course, package, &mutants);
 

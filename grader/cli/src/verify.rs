@@ -246,7 +246,8 @@ fn verify_part(
 ) -> Result<bool, CliError> {
     let part = package.part(name).map_err(CliError::usage)?;
     let work = verify::part(grader, &part, &catalog.rules);
-    problems.extend(session::run_interruptible(grader, work)??);
+    let (faults, warnings) = session::run_interruptible(grader, work)??;
+    problems.extend(faults);
 
     let id = &package.exercise.id;
     let checks = moulinette_report::count(part.checks.len(), "check");
@@ -255,6 +256,9 @@ fn verify_part(
     output::print(&format!("{id} in `{name}` {state}: {checks}"))?;
     for problem in problems {
         output::print(&format!("  {problem}"))?;
+    }
+    for warning in warnings {
+        output::print(&format!("  warning: {warning}"))?;
     }
     Ok(is_valid)
 }

@@ -417,6 +417,21 @@ fn verify_requires_the_reference_to_pass_its_lints() {
 }
 
 #[test]
+fn a_new_lint_in_course_toml_leaves_the_course_valid() {
+    let has_tools = with_lints("").is_some();
+    if !has_tools {
+        return;
+    }
+    let course = super::mutants::course_with_samples();
+    let rules = "pass_mark = 50\nletter = [{ letter = 'A', from = 0 }]\n[[lint]]\nid = 'format'\nrustfmt = true";
+    course.write("course/rubrics", &[("course.toml", rules)]);
+
+    let report = course.run("verify").expect(0).stdout;
+
+    assert!(report.contains("reference/lint/format"), "{report}");
+}
+
+#[test]
 fn rubric_check_shows_the_shares_and_warns_of_lints_under_star() {
     let example = course(LINTS, &[("src/lib.rs", SOLUTION), ("tests/all.rs", TEST)]);
     let shares = |checked: &str| {

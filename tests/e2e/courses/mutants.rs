@@ -1,12 +1,12 @@
-//! `verify --mutants` on an exercise that has only cargo tests.
+//! `verify` with mutants and samples, on an exercise that has only cargo tests.
 
 use std::fs::{self, Permissions};
 use std::os::unix::fs::PermissionsExt;
 
 use serde_json::json;
 
-use super::{Example, course};
-use crate::support::{Outcome, command, finish};
+use super::{Example, MANIFEST, RUBRIC, course};
+use crate::support::{Outcome, assert_contains, command, finish};
 
 /// Stands in for cargo-mutants. It prints the prepared list if it was given the reference.
 const LISTER: &str = r#"#!/bin/sh
@@ -65,4 +65,80 @@ fn generated_mutants_show_the_bugs_that_cargo_tests_miss() {
 
     let report = verify(&course, &[]).expect(1).stdout;
     assert!(report.contains("generated mutants: NONE"), "{report}");
+}
+
+/// Returns a course with samples. Its reference is not documented, and its
+/// starter passes the test `zero`, but not the test `more`.
+pub(super) fn course_with_samples() -> Example {
+    let right = "pub fn double(n: u8) -> u8 { n * 2 }";
+    let wrong = "pub fn double(n: u8) -> u8 { n }";
+    let tests = "#[test] fn zero() { assert_eq!(lists::double(0), 0); }\n\
+        #[test] fn more() { assert_eq!([3, 4].map(lists::double), [6, 8]); }";
+    let course = course("", &[("src/lib.rs", right), ("tests/all.rs", tests)]);
+    course.write("course/templates/lists", &[("src/lib.rs", wrong)]);
+
+    for (name, source, expected) in [
+        (
+            "perfect",
+            right,
+            "points = { min = 100, max = 100 }\n[verdicts]",
+        ),
+        ("half-finished", wrong, "verdicts.'spec/more' = 'failed'"),
+        (
+            "does-not-compile",
+            "use missing::Item;",
+            "verdicts.default = 'not_compiled'",
+        ),
+    ] {
+        let expected = format!("about = ''\n{expected}");
+        let files = [
+            ("Cargo.toml", MANIFEST),
+            ("src/lib.rs", source),
+            ("expected.toml", &expected),
+        ];
+        course.write(&format!("course/tests/submissions/lists/{name}"), &files);
+    }
+    course
+}
+
+#[test]
+fn edits_of_the_rubrics_leave_the_course_valid() {
+    let course = course_with_samples();
+    let verify_with = |file: &str, text: &str, warnings: &[&str]| {
+        course.write("course/rubrics", &[(file, text)]);
+        course.run("rubric check").expect(0);
+
+        let report = course.run("verify").expect(0).stdout;
+        assert!(report.contains("3/3 samples as expected"), "{report}");
+        for warning in warnings {
+            assert_contains(&report, warning);
+        }
+    };
+
+    let voided = format!("{RUBRIC}[void]\n'spec/more' = 'Unfair.'");
+    verify_with(
+        "lists.toml",
+        &voided,
+        &["lazy-work/full-marks", "samples/points"],
+    );
+
+    let reweighted = format!(
+        "critical = ['spec/more']\ncritical_cap = 5\n{RUBRIC}cap = 40\nweights.'spec/zero' = 3\n\
+         [[criterion]]\nid = 'design'\ntitle.en = 'Design'\npoints = 7\nmanual = true"
+    );
+    verify_with("lists.toml", &reweighted, &[]);
+
+    let rules = "pass_mark = 90\nscale = 20\nlanguages = ['en', 'fr']\nextensions = false\n\
+        bonus_limit = 'exercise'\nhidden_results = 'after-due'\n\
+        letter = [{ letter = 'A', from = 0 }]\n\
+        penalties.missing_docs = { each = 1, cap = 5 }\n\
+        late = { due = 2999-02-01T00:00:00Z, max_days = 0 }\n\
+        [[assignment]]\nname = 'first'\nexercises = ['lists']\ntests.lists = ['spec/zero']\n\
+        release = 2999-01-01T00:00:00Z";
+    let warnings = [
+        "reference/penalties",
+        "translation/rubrics/lists.toml",
+        "the template passes 1",
+    ];
+    verify_with("course.toml", rules, &warnings);
 }

@@ -247,7 +247,11 @@ fn headline(exercise: &NewExercise, counts: &Counts) -> String {
 /// Returns a line for each way in which the exercise may not be graded as its author expects.
 fn warnings(exercise: &NewExercise, counts: &Counts) -> Vec<String> {
     let mut warnings = exercise.failures.describe();
-    if counts.lazy.as_ref().is_some_and(|lazy| lazy.has_full_marks) {
+    if counts
+        .lazy
+        .as_ref()
+        .is_some_and(|lazy| lazy.passes_every_check)
+    {
         let warning =
             "the exercise is not valid while lazy work gets full marks; `verify` shows that work";
         warnings.push(warning.to_owned());

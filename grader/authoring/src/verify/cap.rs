@@ -1,20 +1,18 @@
-//! Checks the cap, which limits the points of work that fails a critical check.
+//! Checks that an exercise's invariants tell harmful work from harmless work, so that a rubric can
+//! cap the points of work that violates an invariant.
 //!
-//! A harmless mistake must not be capped. A harmful mistake must be capped, even if only the core
-//! operations are written.
+//! A harmless mistake must keep every invariant. A harmful mistake must violate an invariant, even
+//! if only the core operations are written. The rubric's choice of critical checks is free.
 
 use super::case::VerifyCase;
 use super::mutants::{self, Mutant};
-use super::results::{self, Verdicts, score_results};
+use super::results::{self, Verdicts};
+use super::warnings::Warning;
 use super::{Problem, core_api, samples};
 use moulinette_compile::reference;
 use moulinette_course::Course;
 use moulinette_course::catalog::Package;
-use moulinette_engine::run::checks::record;
 use moulinette_model::ids::{CheckId, CheckKind};
-use moulinette_model::points::Points;
-use moulinette_model::rules::CourseRules;
-use moulinette_model::run_results::RunResults;
 use moulinette_model::scope::Scope;
 use moulinette_model::verdict::Verdict;
 use moulinette_submission::load::Sources;
@@ -23,31 +21,18 @@ use moulinette_submission::load::Sources;
 /// that an exercise with invariants must declare.
 const MIN_HARMLESS: usize = 3;
 
-/// Returns the problems in the settings that decide when an exercise's points are capped, as far as
-/// they show without running anything. The settings are the core operations, the invariants, and
-/// the `mutants` with `harmless = true`. Such a mutant must lose points, but pass all critical
-/// checks.
-pub(super) fn problems(
-    course: &Course,
-    package: &Package,
-    rules: &CourseRules,
-    mutants: &[Mutant],
-) -> Vec<Problem> {
-    let mut problems = Vec::new();
-    let harmless: Vec<&Mutant> = mutants
-        .iter()
-        .filter(|mutant| mutant.declared.harmless)
-        .collect();
+/// Returns the problems that show without running anything: unknown core operations, and too few
+/// `mutants` with `harmless = true`.
+pub(super) fn problems(course: &Course, package: &Package, mutants: &[Mutant]) -> Vec<Problem> {
+    let mut problems = check_core_names(course, package);
 
-    for mutant in &harmless {
-        if !costs_points(package, rules, &mutant.declared.caught_by) {
-            let message = "it loses no points; give one of its `caught_by` a weight in the rubric";
-            problems.push(Problem::new(&mutant.location, message));
-        }
-    }
-    problems.extend(check_core_names(course, package));
-    if !package.exercise.invariants.is_empty() {
-        problems.extend(check_invariants(package, harmless.len()));
+    let has_invariants = !invariant_checks(package).is_empty();
+    let harmless = mutants.iter().filter(|mutant| mutant.declared.harmless);
+    if has_invariants && harmless.count() < MIN_HARMLESS {
+        let message = format!(
+            "declare at least {MIN_HARMLESS} mutants `harmless = true`, to show that slips are not capped"
+        );
+        problems.push(Problem::new(mutants::path(&package.exercise.id), message));
     }
     problems
 }
@@ -70,44 +55,37 @@ fn check_core_names(course: &Course, package: &Package) -> Vec<Problem> {
     problems
 }
 
-/// Returns a problem for each critical check that belongs to no invariant. Also returns a problem
-/// if `harmless_mutants`, the number of mutants that must not be capped, is too small.
-fn check_invariants(package: &Package, harmless_mutants: usize) -> Vec<Problem> {
-    let critical = critical_checks(package);
-    let mut problems = Vec::new();
+/// Returns a warning for each critical check that belongs to no invariant, if the exercise has
+/// invariants.
+pub(super) fn warn_of_unexplained_checks(package: &Package) -> Vec<Warning> {
+    let explained = invariant_checks(package);
+    if explained.is_empty() {
+        return Vec::new();
+    }
 
-    for check in &package.checks {
-        if critical.contains(&check.id) && check.invariants.is_empty() {
-            let message = format!(
-                "`{}` is critical, but the statement does not say why; add it to an `[[invariant]]`",
-                check.id
-            );
-            problems.push(Problem::new(settings_path(package), message));
+    let mut warnings = Vec::new();
+    for id in &package.rubric.critical().checks {
+        if !explained.contains(id) {
+            let message = "the check is critical, but the statement does not say why; add the check to an `[[invariant]]`";
+            warnings.push(Warning::new("critical", id, message));
         }
     }
-
-    if !critical.is_empty() && harmless_mutants < MIN_HARMLESS {
-        let message = format!(
-            "declare at least {MIN_HARMLESS} mutants `harmless = true`, to show that slips are not capped"
-        );
-        problems.push(Problem::new(mutants::path(&package.exercise.id), message));
-    }
-    problems
+    warnings
 }
 
 /// Returns a crate for `verify` to grade: the reference with `todo!()` in every function except the
-/// core operations, which must still pass all critical checks. Returns `None` if the exercise has
-/// no core operations or no critical checks.
+/// core operations, which must still keep all invariants. Returns `None` if the exercise has
+/// no core operations or no invariants.
 pub(super) fn core_case<'p>(course: &Course, package: &Package) -> Option<VerifyCase<'p>> {
     let core = &package.exercise.core;
-    if core.is_empty() || critical_checks(package).is_empty() {
+    if core.is_empty() || invariant_checks(package).is_empty() {
         return None;
     }
 
     let reference = reference::sources(course, package);
     let only_core = core_api::stub_others(&reference, &starter(course, package), core);
     let location = format!("{}: core", settings_path(package));
-    let rule = "critical checks must call only core operations";
+    let rule = "the checks of invariants must call only core operations";
     Some(uncapped_case(package, location, only_core, rule))
 }
 
@@ -116,8 +94,8 @@ pub(super) fn core_case<'p>(course: &Course, package: &Package) -> Option<Verify
 ///
 /// The author of a mutant can declare how serious its mistake is:
 ///
-/// - `harmless`: the mistake must not trigger the cap. The mutant must pass all critical checks.
-/// - `safety`: the mistake must trigger the cap. The mutant must fail a critical check, even if
+/// - `harmless`: the mistake must not trigger the cap. The mutant must keep all invariants.
+/// - `safety`: the mistake must trigger the cap. The mutant must violate an invariant, even if
 ///   only its core operations are implemented and the other functions are `todo!()`.
 pub(super) fn mutant_cases<'p>(
     course: &Course,
@@ -126,35 +104,35 @@ pub(super) fn mutant_cases<'p>(
 ) -> Vec<VerifyCase<'p>> {
     let starter = starter(course, package);
     let core = &package.exercise.core;
-    let has_cap = !critical_checks(package).is_empty();
+    let has_invariants = !invariant_checks(package).is_empty();
 
     let mut cases = Vec::new();
     for mutant in mutants {
         let location = &mutant.location;
-        if mutant.declared.harmless && has_cap {
+        if mutant.declared.harmless && has_invariants {
             let rule = "a harmless mutant must not be capped";
             let sources = mutant.sources.clone();
             cases.push(uncapped_case(package, location.clone(), sources, rule));
         } else if mutant.declared.safety && !core.is_empty() {
-            // One failed critical check is enough for the cap. So run only the first of the
-            // critical checks that the mutant is declared to fail.
-            let mut first_critical = mutant.critical_checks(package);
-            first_critical.truncate(1);
+            // One failed check is enough for a violation. So run only the first of the
+            // invariants' checks that the mutant is declared to fail.
+            let mut first_check = mutant.invariant_checks(package);
+            first_check.truncate(1);
 
             // `case_for_any` makes a case that expects this check to fail. Give that case the
             // sources in which `stub_others` has put `todo!()`.
             cases.push(VerifyCase {
                 location: format!("{location} with `todo!()` outside the core operations"),
                 sources: core_api::stub_others(&mutant.sources, &starter, core),
-                ..mutant.case_for_any(first_critical)
+                ..mutant.case_for_any(first_check)
             });
         }
     }
     cases
 }
 
-/// Returns a crate for `verify` to grade, with the expectation that its `sources` pass all critical
-/// checks. `location` names the crate in messages, and each message about a failure begins with
+/// Returns a crate for `verify` to grade, with the expectation that its `sources` keep all
+/// invariants. `location` names the crate in messages, and each message about a failure begins with
 /// `rule`.
 fn uncapped_case<'p>(
     package: &Package,
@@ -163,42 +141,31 @@ fn uncapped_case<'p>(
     rule: &'static str,
 ) -> VerifyCase<'p> {
     // These sources are generated, so they are not expected to pass a lint.
-    let mut critical = critical_checks(package);
-    critical.retain(|id| id.kind() != CheckKind::Lint);
-    let wanted: Verdicts = critical
+    let mut checks = invariant_checks(package);
+    checks.retain(|id| id.kind() != CheckKind::Lint);
+    let wanted: Verdicts = checks
         .iter()
         .map(|id| (id.clone(), Verdict::Passed))
         .collect();
     VerifyCase {
         location,
         sources,
-        scope: Scope::Only(critical),
+        scope: Scope::Only(checks),
         compiles: true,
         judge: Box::new(move |results| results::differences(results, &wanted, rule)),
     }
 }
 
-/// Returns whether a submission that fails exactly the checks `failed` gets less than full marks.
-fn costs_points(package: &Package, rules: &CourseRules, failed: &[CheckId]) -> bool {
+/// Returns the checks that the exercise's invariants list, sorted by ID.
+pub(super) fn invariant_checks(package: &Package) -> Vec<CheckId> {
     let mut checks = Vec::new();
     for check in &package.checks {
-        let verdict = if failed.contains(&check.id) {
-            Verdict::Failed
-        } else {
-            Verdict::Passed
-        };
-        checks.push(record(check.id.clone(), verdict, ""));
+        if !check.invariants.is_empty() {
+            checks.push(check.id.clone());
+        }
     }
-
-    let results = RunResults::Graded {
-        checks,
-        findings: Vec::new(),
-    };
-    score_results(package, rules, &results).percentage < Points::FULL
-}
-
-fn critical_checks(package: &Package) -> Vec<CheckId> {
-    package.rubric.critical().checks.iter().cloned().collect()
+    checks.sort();
+    checks
 }
 
 fn starter(course: &Course, package: &Package) -> Sources {
@@ -208,4 +175,46 @@ fn starter(course: &Course, package: &Package) -> Sources {
 
 fn settings_path(package: &Package) -> String {
     format!("exercises/{}/exercise.toml", package.exercise.id)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use moulinette_course::catalog::Catalog;
+    use moulinette_model::rubric::Critical;
+
+    #[test]
+    fn the_shipped_rubrics_cap_exactly_the_work_that_violates_an_invariant() {
+        let course = moulinette_course::testing::built_in_course();
+        for (id, package) in Catalog::read(&course, &[]).unwrap().packages {
+            let critical = Vec::from_iter(package.rubric.critical().checks.clone());
+            assert_eq!(critical, invariant_checks(&package), "{id}");
+        }
+    }
+
+    #[test]
+    fn invariants_are_tested_whichever_checks_are_critical() {
+        let course = moulinette_course::testing::built_in_course();
+        let catalog = Catalog::read(&course, &["ex26".parse().unwrap()]).unwrap();
+        let mut package = catalog.packages.into_values().next().unwrap();
+        let scopes = |package: &Package| {
+            let mutants = mutants::read(&course, package).unwrap();
+            assert_eq!(problems(&course, package, &mutants), []);
+
+            let mut cases = mutant_cases(&course, package, &mutants);
+            cases.push(core_case(&course, package).unwrap());
+            Vec::from_iter(cases.into_iter().map(|case| case.scope))
+        };
+        let original = scopes(&package);
+
+        let mut critical = Critical::default();
+        package.rubric = package.rubric.with_critical(critical.clone());
+        assert_eq!(scopes(&package), original);
+        assert_eq!(warn_of_unexplained_checks(&package), []);
+
+        critical.checks = package.checks.iter().map(|it| it.id.clone()).collect();
+        package.rubric = package.rubric.with_critical(critical);
+        assert_eq!(scopes(&package), original);
+        assert_ne!(warn_of_unexplained_checks(&package), []);
+    }
 }

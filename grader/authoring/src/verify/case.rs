@@ -15,6 +15,7 @@ use moulinette_model::ids::{CheckId, CheckKind};
 use moulinette_model::progress::Event;
 use moulinette_model::run_results::{CheckRecord, RunResults};
 use moulinette_model::scope::Scope;
+use moulinette_model::verdict::Finding;
 use moulinette_submission::load::Sources;
 
 /// A function that compares results with the expected results, and returns a message for each
@@ -52,6 +53,8 @@ pub struct Outcome {
     pub(super) cached: bool,
     /// The results of the checks, if the sources compiled.
     pub(super) checks: Vec<CheckRecord>,
+    /// The findings, such as compiler warnings, if the sources compiled.
+    pub(super) findings: Vec<Finding>,
     /// Whether the sources failed to compile.
     pub(super) build_failed: bool,
     /// The runner program that this crate shares with similar crates, if `verify` compiled them
@@ -67,7 +70,7 @@ impl Outcome {
 
 /// Grades each of the `cases` of `verify`, which are crates such as mutants with their expected
 /// results, and returns the outcomes in order. Cached results are compared with the expectations
-/// again, because rubrics and expectations may have changed.
+/// again, because the expectations may have changed.
 pub async fn run(
     grader: &Grader,
     package: &Package,
@@ -196,6 +199,10 @@ impl<'a> Job<'a> {
             cached: self.cached.is_some(),
             build_failed: matches!(results, RunResults::BuildFailed { .. }),
             version: batches.version(self.number),
+            findings: match &results {
+                RunResults::Graded { findings, .. } => findings.clone(),
+                _ => Vec::new(),
+            },
             checks: match results {
                 RunResults::Graded { checks, .. } => checks,
                 _ => Vec::new(),

@@ -8,7 +8,6 @@ use moulinette_course::Course;
 use moulinette_course::catalog::Package;
 use moulinette_course::config::suggest;
 use moulinette_model::language::Language;
-use moulinette_model::rules::CourseRules;
 
 /// The files that every exercise has.
 const REQUIRED: &[&str] = &["exercise.toml", "statement.md"];
@@ -46,8 +45,8 @@ const REQUIRED_SAMPLES: &[&str] = &["perfect", "half-finished", "does-not-compil
 
 /// Returns the problems that can be found in the files of an exercise without compiling them:
 /// missing or unused files, faults in the starter's manifest and in the statement, untested
-/// requirements or public items, and missing translations.
-pub(super) fn problems(course: &Course, package: &Package, rules: &CourseRules) -> Vec<Problem> {
+/// requirements or public items, and faulty translations.
+pub(super) fn problems(course: &Course, package: &Package) -> Vec<Problem> {
     let exercise = &package.exercise;
     let mut problems = check_layout(course, package);
 
@@ -78,7 +77,7 @@ pub(super) fn problems(course: &Course, package: &Package, rules: &CourseRules) 
     if package.is_specified() && !package.suite.has_cases {
         problems.extend(check_public_items(course, package));
     }
-    problems.extend(translations::problems(course, package, rules));
+    problems.extend(translations::problems(course, package));
     problems
 }
 

@@ -204,9 +204,7 @@ fn to_cases(
     // Budgets and lints are left out, because they do not test whether the code is correct.
     let mut functional_checks = Vec::new();
     for check in &package.checks {
-        // A voided check costs nobody a point, so it catches nothing.
-        let is_voided = package.rubric.voided().contains_key(&check.id);
-        if !matches!(check.id.kind(), CheckKind::Budget | CheckKind::Lint) && !is_voided {
+        if !matches!(check.id.kind(), CheckKind::Budget | CheckKind::Lint) {
             functional_checks.push(check.id.clone());
         }
     }

@@ -47,8 +47,8 @@ pub(super) struct Study {
 pub(crate) struct Best {
     /// The percentage of the points that checks give.
     pub(crate) mark: Points,
-    /// Whether lazy bodies are enough for the exercise's full marks.
-    pub(crate) has_full_marks: bool,
+    /// Whether lazy bodies pass every check other than the lints.
+    pub(crate) passes_every_check: bool,
     /// The bodies that earn the mark, for a message. Empty if no check that passes calls any.
     bodies: String,
 }
@@ -186,12 +186,11 @@ async fn describe_best(
     together: &all_functions::Findings,
 ) -> Result<Best, RunError> {
     let mark = subject.mark_with_lints(&together.passes).await?;
-    let criteria = subject.package.rubric.criteria();
-    let has_hand_marks = criteria.iter().any(|it| it.manual && !it.bonus);
+    let checks = subject.counted_checks();
 
     Ok(Best {
         mark,
-        has_full_marks: mark.number() >= 100.0 && !has_hand_marks,
+        passes_every_check: checks.iter().all(|id| together.passes.contains(id)),
         bodies: solution::describe(&subject.functions, &together.bodies),
     })
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde::Deserialize;
 
 use super::case::VerifyCase;
-use super::{Problem, results};
+use super::{Problem, cap, results};
 use moulinette_compile::reference;
 use moulinette_course::Course;
 use moulinette_course::catalog::Package;
@@ -41,12 +41,10 @@ struct Survivor {
 pub struct Declaration {
     name: String,
     mistake: String,
-    /// Whether the mistake does harm, so that the mutant must fail a critical check, which caps its
-    /// points.
+    /// Whether the mistake does harm, so that the mutant must fail a check of an invariant.
     #[serde(default)]
     pub(super) safety: bool,
-    /// Whether the mistake is minor: the mutant must lose points, but must pass all critical
-    /// checks, so that its points are not capped.
+    /// Whether the mistake is minor, so that the mutant must pass the checks of all invariants.
     #[serde(default)]
     pub(super) harmless: bool,
     /// Whether the mistake shows only in some interleavings of threads.
@@ -76,11 +74,11 @@ enum InvalidMutant {
     #[error("`caught_by` is empty; name the checks that must fail")]
     NoChecks,
     #[error(
-        "it breaks safety but is not capped; make one of its `caught_by` critical in rubrics/{0}.toml"
+        "it breaks safety but violates no invariant; add one of its `caught_by` to an `[[invariant]]` in exercises/{0}/exercise.toml"
     )]
     SafetyNotCapped(ExerciseId),
     #[error(
-        "it is harmless, but the critical check `{0}` catches it; move the exact rule to an ordinary check"
+        "it is harmless, but `{0}`, which tests an invariant, catches it; move the exact rule to an ordinary check"
     )]
     HarmlessCapped(CheckId),
     #[error("the reference has no file `{0}`")]
@@ -157,8 +155,8 @@ pub fn read(course: &Course, package: &Package) -> Result<Vec<Mutant>, Vec<Probl
 
 impl Declaration {
     /// Checks that `caught_by`, the list of checks that the mutant must fail, is not empty and
-    /// names only existing checks. The list must have a critical check for a `safety` mutant, and
-    /// none for a `harmless` mutant.
+    /// names only existing checks. The list must have a check of an invariant for a `safety`
+    /// mutant, and none for a `harmless` mutant.
     fn validate(&self, package: &Package) -> Result<(), InvalidMutant> {
         for id in &self.caught_by {
             let exists = package.checks.iter().any(|check| check.id == *id);
@@ -170,9 +168,9 @@ impl Declaration {
             return Err(InvalidMutant::NoChecks);
         }
 
-        // All of `caught_by` must fail, so a critical check among them proves the cap.
-        let critical = &package.rubric.critical().checks;
-        let capping_check = self.caught_by.iter().find(|id| critical.contains(id));
+        // All of `caught_by` must fail, so a check of an invariant among them proves a violation.
+        let of_invariants = cap::invariant_checks(package);
+        let capping_check = self.caught_by.iter().find(|id| of_invariants.contains(id));
         match capping_check {
             None if self.safety => Err(InvalidMutant::SafetyNotCapped(package.exercise.id.clone())),
             Some(id) if self.harmless => Err(InvalidMutant::HarmlessCapped(id.clone())),
@@ -223,11 +221,12 @@ impl Mutant {
         }
     }
 
-    /// Returns the critical checks among the checks that the mutant is declared to fail, in the
+    /// Returns the checks of invariants that the mutant is declared to fail, in the
     /// order of the declaration.
-    pub(super) fn critical_checks(&self, package: &Package) -> Vec<CheckId> {
+    pub(super) fn invariant_checks(&self, package: &Package) -> Vec<CheckId> {
+        let of_invariants = cap::invariant_checks(package);
         let mut checks = self.declared.caught_by.clone();
-        checks.retain(|id| package.rubric.critical().checks.contains(id));
+        checks.retain(|id| of_invariants.contains(id));
         checks
     }
 }
@@ -309,22 +308,23 @@ pub fn graded_checks(results: &RunResults) -> Result<&[CheckRecord], NotGraded> 
 mod tests {
     use super::*;
     use moulinette_course::catalog::Catalog;
-    use moulinette_model::rubric::Critical;
 
     #[test]
-    fn every_exercise_has_safety_mutants_that_need_its_critical_checks() {
+    fn every_exercise_has_safety_mutants_that_need_its_invariants() {
         let course = moulinette_course::testing::built_in_course();
         for (id, mut package) in Catalog::read(&course, &[]).unwrap().packages {
             assert_eq!(read(&course, &package).err(), None);
 
-            package.rubric = package.rubric.with_critical(Critical::default());
+            for check in &mut package.checks {
+                check.invariants.clear();
+            }
             let problems = read(&course, &package)
                 .err()
                 .unwrap_or_else(|| panic!("{id}"));
             assert!(
                 problems
                     .iter()
-                    .all(|problem| problem.message.contains("is not capped"))
+                    .all(|problem| problem.message.contains("violates no invariant"))
             );
         }
     }

@@ -104,7 +104,7 @@ mod tests {
         course.insert(
             format!("{}/ex00/slips/{}", samples::FOLDER, samples::EXPECTED),
             format!(
-                "about = ''\npoints = {{ min = 0, max = 0 }}\n[verdicts]\ndefault = 'failed'\n'{failed}' = 'failed'\n\
+                "about = ''\n[verdicts]\ndefault = 'failed'\n'{failed}' = 'failed'\n\
                  '{timed_out}' = 'timed_out'\n'{passed}' = 'passed'\n'{not_compiled}' = 'not_compiled'"
             ),
         );

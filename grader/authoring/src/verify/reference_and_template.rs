@@ -1,9 +1,9 @@
-//! The two cases that every exercise has: the reference gets full marks, and the template does not.
+//! The two cases that every exercise has: the reference passes, and the template does not.
 
-use super::case::VerifyCase;
+use super::case::{Outcome, VerifyCase};
 use super::mutants;
 use super::results::{self, Verdicts, score_results};
-use super::warnings::{self, FULL_MARKS};
+use super::warnings::{self, FULL_MARKS, Warning};
 use moulinette_compile::reference;
 use moulinette_course::Course;
 use moulinette_course::catalog::Package;
@@ -11,10 +11,9 @@ use moulinette_model::ids::{CheckId, CheckKind};
 use moulinette_model::rules::CourseRules;
 use moulinette_model::run_results::{CheckRecord, RunResults};
 use moulinette_model::scope::Scope;
-use moulinette_model::verdict::Verdict;
 
-/// Returns the reference as a job for the command `verify`, which expects the reference to get full
-/// marks.
+/// Returns the reference as a job for the command `verify`, which expects the reference to pass
+/// every check other than the lints of course.toml.
 pub(super) fn reference_case<'p>(
     course: &Course,
     package: &'p Package,
@@ -25,41 +24,52 @@ pub(super) fn reference_case<'p>(
         sources: reference::sources(course, package),
         scope: Scope::All,
         compiles: true,
-        judge: Box::new(|results| judge_reference(package, rules, results)),
+        judge: Box::new(|results| judge_reference(rules, results)),
     }
 }
 
-/// Returns a message for each check that the reference does not pass. If the reference passes all
-/// checks, returns a message about the penalties that it gets, if any.
-fn judge_reference(package: &Package, rules: &CourseRules, results: &RunResults) -> Vec<String> {
-    let mut wanted = Verdicts::new();
-    for check in &package.checks {
-        wanted.insert(check.id.clone(), Verdict::Passed);
-    }
-    let differences = results::differences(results, &wanted, "the reference must pass everything");
-    if !differences.is_empty() {
-        return differences;
+/// Returns a message for each check that the reference must pass, but does not.
+fn judge_reference(rules: &CourseRules, results: &RunResults) -> Vec<String> {
+    let required = results::without_checks(results, &results::course_lints(rules));
+    let rule = "the reference must pass everything";
+    results::differences(&required, &Verdicts::new(), rule)
+}
+
+/// Returns warnings if the `reference`, which has its expected results, loses points to penalties
+/// or to the lints of course.toml. The instructor chooses both, and neither makes a mark wrong.
+pub(super) fn warn_of_lost_points(
+    package: &Package,
+    rules: &CourseRules,
+    reference: &Outcome,
+) -> Vec<Warning> {
+    let results = RunResults::Graded {
+        checks: reference.checks.clone(),
+        findings: reference.findings.clone(),
+    };
+    let score = score_results(package, rules, &results);
+
+    let mut warnings = Vec::new();
+    for check in &score.checks {
+        if !check.verdict.earns() {
+            let detail = &check.detail;
+            let message = format!(
+                "the reference does not pass this lint ({detail}); correct the reference, or the lint in course.toml"
+            );
+            warnings.push(Warning::new("reference", &check.id, message));
+        }
     }
 
-    let score = score_results(package, rules, results);
-    let mark = score.percentage.number();
-    if mark >= 100.0 {
-        return Vec::new();
-    }
-
-    // Every check passed, so the points were lost to penalties. List the findings, such as
-    // warnings, that caused them.
+    let kinds = Vec::from_iter(score.penalties.iter().map(|penalty| penalty.kind));
     let mut penalized = score.findings;
-    penalized.retain(|finding| {
-        score
-            .penalties
-            .iter()
-            .any(|penalty| penalty.kind == finding.kind)
-    });
-    vec![format!(
-        "the reference gets {mark} points; it must get 100, so correct it, or the penalties in the rubric{}",
-        results::list_findings(&penalized)
-    )]
+    penalized.retain(|finding| kinds.contains(&finding.kind));
+    if !penalized.is_empty() {
+        let list = results::list_findings(&penalized);
+        let message = format!(
+            "the reference loses points; correct the reference, or the penalties in the rubric{list}"
+        );
+        warnings.push(Warning::new("reference", "penalties", message));
+    }
+    warnings
 }
 
 /// Returns the template (the starter) as a job for the command `verify`, which expects the template
@@ -197,6 +207,7 @@ mod tests {
     use super::*;
     use moulinette_course::catalog::Catalog;
     use moulinette_engine::run::checks::record;
+    use moulinette_model::verdict::Verdict;
 
     #[test]
     fn template_must_fail_the_checks_that_nothing_else_fails() {

@@ -6,6 +6,7 @@ use jiff::Timestamp;
 
 use moulinette_course::catalog::Package;
 use moulinette_model::ids::CheckId;
+use moulinette_model::lint::Lint;
 use moulinette_model::result::{Digests, ExerciseDigests, ExerciseResult, SandboxReport, Session};
 use moulinette_model::rules::CourseRules;
 use moulinette_model::run_results::{CheckRecord, CompileError, RunResults};
@@ -86,6 +87,20 @@ pub(super) fn differences(results: &RunResults, wanted: &Verdicts, rule: &str) -
         }
         other => vec![format!("{rule}, but nothing was checked: {other:?}")],
     }
+}
+
+/// Returns the checks of the lints that course.toml adds to every exercise.
+pub(super) fn course_lints(rules: &CourseRules) -> Vec<CheckId> {
+    rules.lints.iter().map(Lint::check_id).collect()
+}
+
+/// Returns a copy of `results` without the results of the `ignored` checks.
+pub(super) fn without_checks(results: &RunResults, ignored: &[CheckId]) -> RunResults {
+    let mut remaining = results.clone();
+    if let RunResults::Graded { checks, .. } = &mut remaining {
+        checks.retain(|check| !ignored.contains(&check.id));
+    }
+    remaining
 }
 
 /// Returns whether the sources must compile to get the `wanted` verdicts.

@@ -1,22 +1,24 @@
 //! Sample submissions and the verdicts that they must get.
+//!
+//! A sample has no expected points, because points change with every edit of the rubric.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Deserialize;
 
-use super::Problem;
 use super::case::VerifyCase;
-use super::results::{self, Verdicts, score_results};
+use super::results::{self, Verdicts};
+use super::warnings::Warning;
+use super::{Problem, cap};
 use crate::samples;
 use moulinette_course::Course;
 use moulinette_course::catalog::Package;
 use moulinette_course::test_work::TestWork;
-use moulinette_engine::run::checks::record;
-use moulinette_model::ids::{CheckId, CheckKind, ExerciseId};
+use moulinette_model::ids::{CheckId, ExerciseId};
 use moulinette_model::rules::CourseRules;
 use moulinette_model::run_results::RunResults;
 use moulinette_model::scope::Scope;
-use moulinette_model::verdict::Verdict;
+use moulinette_model::verdict::{FindingKind, Verdict};
 use moulinette_submission::load::Sources;
 
 /// The start of the message for a wrong verdict.
@@ -28,21 +30,17 @@ const MISMATCH: &str = "does not match expected.toml";
 pub struct Expected {
     /// A description of the sample.
     about: String,
-    /// The range of the expected percentage.
-    pub points: Range,
+    /// Whether the sample must pass every check of the exercise's invariants, or must not. `None`
+    /// allows both.
+    keeps_invariants: Option<bool>,
+    /// The kinds of findings, such as compiler warnings, that the sample must have. Other kinds
+    /// must not occur. `None` allows any findings.
+    findings: Option<BTreeSet<FindingKind>>,
+    /// The expected points in a course of version 2.0, which are ignored.
+    points: Option<toml::Value>,
     /// The expected verdicts, by check ID. The key `default` gives the verdict of all checks that
     /// are not listed.
     pub verdicts: BTreeMap<String, Verdict>,
-}
-
-/// A closed range.
-#[derive(Debug, Clone, Copy, PartialEq, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct Range {
-    /// The lower bound.
-    pub min: f64,
-    /// The upper bound.
-    pub max: f64,
 }
 
 /// A fault in a sample's expected.toml.
@@ -54,6 +52,14 @@ pub(super) enum InvalidExpected {
     Syntax(#[from] toml::de::Error),
     #[error("`{name}` is not a check of {exercise}")]
     UnknownCheck { name: String, exercise: ExerciseId },
+    #[error(
+        "has `keeps_invariants = true`, but the sample does not pass `{0}`, which tests an invariant; move the exact rule to an ordinary check"
+    )]
+    InvariantViolated(CheckId),
+    #[error(
+        "has `keeps_invariants = false`, but the sample passes the checks of all invariants; add a check that the sample fails to an `[[invariant]]`"
+    )]
+    InvariantsKept,
 }
 
 impl Expected {
@@ -81,6 +87,48 @@ impl Expected {
             };
         }
         Ok(all)
+    }
+
+    /// Checks that the `wanted` verdicts agree with `keeps_invariants`. Otherwise an author who
+    /// updates the verdicts could overlook that harmless work is now capped.
+    fn check_invariants(
+        &self,
+        package: &Package,
+        wanted: &Verdicts,
+    ) -> Result<(), InvalidExpected> {
+        let mut checks = cap::invariant_checks(package).into_iter();
+        let violation = checks.find(|id| !wanted[id].earns());
+
+        match (self.keeps_invariants, violation) {
+            (Some(true), Some(id)) => Err(InvalidExpected::InvariantViolated(id)),
+            (Some(false), None) => Err(InvalidExpected::InvariantsKept),
+            _ => Ok(()),
+        }
+    }
+
+    /// Returns a message if `results` have other kinds of findings than the expected kinds.
+    fn compare_findings(&self, results: &RunResults) -> Option<String> {
+        let expected = self.findings.as_ref()?;
+        let RunResults::Graded { findings, .. } = results else {
+            return None;
+        };
+
+        // Notes about files never cost points.
+        let mut findings = findings.clone();
+        findings.retain(|finding| finding.kind != FindingKind::Files);
+
+        let mut unexpected = findings.clone();
+        unexpected.retain(|finding| !expected.contains(&finding.kind));
+        if !unexpected.is_empty() {
+            let list = results::list_findings(&unexpected);
+            return Some(format!(
+                "{MISMATCH}: `findings` does not allow these findings:{list}"
+            ));
+        }
+
+        let found: BTreeSet<_> = findings.iter().map(|finding| finding.kind).collect();
+        let lacks_kind = found != *expected;
+        lacks_kind.then(|| format!("{MISMATCH}: `findings` lists a kind that does not occur"))
     }
 }
 
@@ -116,18 +164,25 @@ impl Sample {
     }
 
     /// Returns the sample as a job for the command `verify`, which expects the verdicts and the
-    /// points that the sample's expected.toml gives.
+    /// findings that the sample's expected.toml gives.
     fn case<'p>(
         &self,
         course: &Course,
-        package: &'p Package,
-        rules: &'p CourseRules,
+        package: &Package,
+        rules: &CourseRules,
     ) -> Result<VerifyCase<'p>, Problem> {
         let files = samples::files(course, &self.name)
             .map_err(|error| Problem::new(self.folder(), error))?;
         let invalid = |error| Problem::new(self.expected_path(), error);
         let expected = self.read_expected(course).map_err(invalid)?;
         let wanted = expected.verdict_of_each_check(package).map_err(invalid)?;
+        expected
+            .check_invariants(package, &wanted)
+            .map_err(invalid)?;
+
+        // An instructor may add a lint to course.toml at any time, so `default` does not cover it.
+        let mut unpinned = results::course_lints(rules);
+        unpinned.retain(|id| !expected.verdicts.contains_key(&id.to_string()));
 
         Ok(VerifyCase {
             location: self.folder(),
@@ -135,7 +190,10 @@ impl Sample {
             scope: choose_scope(&expected, &wanted),
             compiles: results::expects_build(&wanted),
             judge: Box::new(move |results| {
-                judge(package, rules, results, &wanted, expected.points)
+                let pinned = results::without_checks(results, &unpinned);
+                let mut messages = results::differences(&pinned, &wanted, MISMATCH);
+                messages.extend(expected.compare_findings(results));
+                messages
             }),
         })
     }
@@ -143,10 +201,10 @@ impl Sample {
 
 /// Returns each sample of an exercise as a job for the command `verify`, or else the problems in
 /// the samples' files.
-pub(super) fn cases<'p>(
+pub fn cases<'p>(
     course: &Course,
-    package: &'p Package,
-    rules: &'p CourseRules,
+    package: &Package,
+    rules: &CourseRules,
 ) -> Result<Vec<VerifyCase<'p>>, Vec<Problem>> {
     let mut cases = Vec::new();
     let mut problems = Vec::new();
@@ -194,54 +252,22 @@ fn choose_scope(expected: &Expected, wanted: &Verdicts) -> Scope {
     }
 }
 
-/// Compares the `results` of a sample with the sample's expected.toml. Returns a message for each
-/// verdict that differs from `wanted`, and a message if the sample's points are outside the range
-/// `points`.
-fn judge(
-    package: &Package,
-    rules: &CourseRules,
-    results: &RunResults,
-    wanted: &Verdicts,
-    points: Range,
-) -> Vec<String> {
-    let mut messages = results::differences(results, wanted, MISMATCH);
-
-    // Budgets are not always measured. To compute the points, each unmeasured budget is given its
-    // expected verdict.
-    let score = score_results(package, rules, &with_budgets(results, wanted));
-    let mark = score.percentage.number();
-
-    // A failed critical check caps the points. If that cap is below the expected range, the message
-    // names the check as the cause.
-    if let Some(cap) = score.cap
-        && cap.limit.number() < points.min
-    {
-        messages.push(format!(
-            "`{}` caps it at {}; expected.toml says at least {}",
-            cap.checks[0], cap.limit, points.min
-        ));
-    } else if !(points.min..=points.max).contains(&mark) {
-        messages.push(format!(
-            "it gets {mark} points; expected.toml says {} to {}",
-            points.min, points.max
-        ));
+/// Returns one warning if any samples of the exercise still have the key `points`.
+pub(super) fn warn_of_points(course: &Course, exercise: &ExerciseId) -> Option<Warning> {
+    let has_points = |sample: &Sample| {
+        let expected = sample.read_expected(course);
+        expected.is_ok_and(|expected| expected.points.is_some())
+    };
+    if !Sample::all(course, exercise).iter().any(has_points) {
+        return None;
     }
-    messages
-}
 
-/// Returns a copy of `results` in which each budget that was not measured has its verdict from
-/// `wanted`, so that points can be computed.
-fn with_budgets(results: &RunResults, wanted: &Verdicts) -> RunResults {
-    let mut completed = results.clone();
-    if let RunResults::Graded { checks, .. } = &mut completed {
-        for (id, verdict) in wanted {
-            let has_record = checks.iter().any(|check| check.id == *id);
-            if id.kind() == CheckKind::Budget && !has_record {
-                checks.push(record(id.clone(), *verdict, ""));
-            }
-        }
-    }
-    completed
+    let message = format!(
+        "the points of samples are no longer checked; remove `points` from {}/{exercise}/*/{}",
+        samples::FOLDER,
+        samples::EXPECTED
+    );
+    Some(Warning::new("samples", "points", message))
 }
 
 /// Returns a job for the command `verify` for each sample that is expected to pass everything. The
@@ -300,4 +326,51 @@ pub fn selected_cases<'p>(
         }
     }
     cases
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use moulinette_course::catalog::Catalog;
+
+    #[test]
+    fn verdicts_must_agree_with_keeps_invariants() {
+        let course = moulinette_course::testing::built_in_course();
+        let catalog = Catalog::read(&course, &["ex26".parse().unwrap()]).unwrap();
+        let package = catalog.packages.values().next().unwrap();
+        let agrees = |keeps: bool, failed: &str| {
+            let text =
+                format!("about = ''\nkeeps_invariants = {keeps}\nverdicts.'{failed}' = 'failed'");
+            let expected: Expected = toml::from_str(&text).unwrap();
+            let wanted = expected.verdict_of_each_check(package).unwrap();
+            expected.check_invariants(package, &wanted).is_ok()
+        };
+
+        let harm = "hidden/lamport_times_respect_happened_before";
+        assert!(agrees(false, harm));
+        assert!(!agrees(true, harm));
+
+        let detail = "spec/test_clock_skew";
+        assert!(agrees(true, detail));
+        assert!(!agrees(false, detail));
+    }
+
+    #[test]
+    fn findings_are_compared_by_kind_if_listed() {
+        let warning = "kind = 'warning'\nrule = ''\nfile = ''\nline = 1\nmessage.text = 'unused'";
+        let results = RunResults::Graded {
+            checks: Vec::new(),
+            findings: vec![toml::from_str(warning).unwrap()],
+        };
+        let compare = |line: &str| {
+            let text = format!("about = ''\n{line}\n[verdicts]");
+            let expected: Expected = toml::from_str(&text).unwrap();
+            expected.compare_findings(&results)
+        };
+
+        assert_eq!(compare(""), None);
+        assert_eq!(compare("findings = ['warning']"), None);
+        assert!(compare("findings = []").unwrap().contains("unused"));
+        assert!(compare("findings = ['warning', 'policy']").is_some());
+    }
 }

@@ -48,7 +48,7 @@ impl fmt::Display for SeedReport {
 /// `seeds`, and reports each whose result is wrong on some seed. The patterns of `selection` choose
 /// among the mutants and samples.
 ///
-/// A safety mutant has a mistake that must fail a critical check, which caps its points.
+/// A safety mutant has a mistake that must fail a check of an invariant.
 pub async fn run(
     grader: &Grader,
     package: &Package,
@@ -65,8 +65,8 @@ pub async fn run(
         Ok(mutants) => {
             for mutant in mutants {
                 if mutant.declared.safety {
-                    // This case expects at least one of the critical checks to fail.
-                    cases.push(mutant.case_for_any(mutant.critical_checks(package)));
+                    // This case expects at least one of these checks to fail.
+                    cases.push(mutant.case_for_any(mutant.invariant_checks(package)));
                 }
             }
         }

@@ -4,10 +4,11 @@
 use std::collections::BTreeSet;
 
 use super::Problem;
+use super::warnings::Warning;
 use crate::statement;
 use moulinette_course::catalog::Package;
 use moulinette_course::{Course, translation};
-use moulinette_model::exercise::{Exercise, Requirement};
+use moulinette_model::exercise::Requirement;
 use moulinette_model::language::{Language, Text};
 use moulinette_model::rules::CourseRules;
 
@@ -16,32 +17,62 @@ mod starter;
 mod tests;
 mod tokens;
 
-/// Returns the missing and inconsistent translations of an exercise.
-pub(super) fn problems(course: &Course, package: &Package, rules: &CourseRules) -> Vec<Problem> {
-    let id = package.exercise.id.as_str();
-    let mut problems = check_settings(package, rules);
+/// Returns the faults in the translations that the exercise's statement and starter have, even in
+/// a language that course.toml does not list.
+pub(super) fn problems(course: &Course, package: &Package) -> Vec<Problem> {
+    let exercise = &package.exercise;
+    let id = exercise.id.as_str();
+    let original_path = format!("exercises/{id}/statement.md");
+    let original = course.text(&original_path).unwrap_or_default();
 
+    let mut problems = Vec::new();
     for language in Language::ALL {
-        // The originals are in the first language of the course, so only its other languages
-        // require a translation. A translation that exists is checked even if it is not required.
-        let is_required = rules
-            .languages
-            .iter()
-            .skip(1)
-            .any(|other| *other == language);
-        problems.extend(check_statement(
-            course,
-            &package.exercise,
-            language,
-            is_required,
-        ));
+        let path = statement::translation_path(&exercise.id, language);
+        if let Some(translated) = course.text(&path) {
+            for message in compare_statements(&original, &translated, &exercise.requirements) {
+                problems.push(Problem::new(&path, message));
+            }
+        }
 
-        let has_translated_starter = course.bytes(&translation::path(id, language)).is_some();
-        if is_required || has_translated_starter {
+        if course.bytes(&translation::path(id, language)).is_some() {
             problems.extend(starter::check(course, id, language));
         }
     }
     problems
+}
+
+/// Returns a warning for each text and file that lacks a language of the course. The exercise stays
+/// valid, because students get the original instead.
+pub(super) fn warn_of_missing(
+    course: &Course,
+    package: &Package,
+    rules: &CourseRules,
+) -> Vec<Warning> {
+    let mut warnings = Vec::new();
+    for Problem { location, message } in find_missing(course, package, rules) {
+        warnings.push(Warning::new("translation", location, message));
+    }
+    warnings
+}
+
+fn find_missing(course: &Course, package: &Package, rules: &CourseRules) -> Vec<Problem> {
+    let id = &package.exercise.id;
+    let mut missing = check_settings(package, rules);
+
+    // The originals are in the first language of the course.
+    for &language in rules.languages.iter().skip(1) {
+        let statement_path = statement::translation_path(id, language);
+        if course.bytes(&statement_path).is_none() {
+            let message = "is missing; translate statement.md";
+            missing.push(Problem::new(statement_path, message));
+        }
+
+        let starter_path = translation::path(id.as_str(), language);
+        if course.bytes(&starter_path).is_none() {
+            missing.extend(starter::check(course, id.as_str(), language));
+        }
+    }
+    missing
 }
 
 /// Returns a problem for each title or other text in the exercise's TOML files that is not
@@ -124,33 +155,6 @@ impl SettingsChecker<'_> {
             }
         }
     }
-}
-
-/// Returns the problems with the translation of the exercise's statement into `language`. The
-/// translation must exist if and only if `is_required`, and must agree with the original statement.
-fn check_statement(
-    course: &Course,
-    exercise: &Exercise,
-    language: Language,
-    is_required: bool,
-) -> Vec<Problem> {
-    let path = statement::translation_path(&exercise.id, language);
-    let messages = match course.text(&path) {
-        Some(translated) if is_required => {
-            let original_path = format!("exercises/{}/statement.md", exercise.id);
-            let original = course.text(&original_path).unwrap_or_default();
-            compare_statements(&original, &translated, &exercise.requirements)
-        }
-        Some(_) => vec![format!(
-            "is not expected; list `{language}` after the first of `languages` in course.toml"
-        )],
-        None if is_required => vec!["is missing; translate statement.md".to_owned()],
-        None => Vec::new(),
-    };
-    messages
-        .iter()
-        .map(|message| Problem::new(&path, message))
-        .collect()
 }
 
 /// Returns a message for each fault of a translated statement. The `translation` must be a valid

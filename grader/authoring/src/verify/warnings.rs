@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 use moulinette_model::exercise::Exercise;
 
 /// The name that accepts full marks for wholly lazy work or for the starter. Unless it is accepted,
-/// this weakness makes the exercise invalid.
+/// such work makes the exercise invalid by passing every check.
 pub(super) const FULL_MARKS: &str = "lazy-work/full-marks";
 
 /// A weakness of an exercise, which does not make the exercise invalid.
@@ -20,7 +20,7 @@ pub(super) struct Warning {
     /// The key that accepts the warning, as `KIND/SUBJECT`. The name has no line numbers or
     /// figures, so that it survives edits.
     name: String,
-    /// The weakness and its remedy, in one line.
+    /// The weakness and its remedy.
     message: String,
 }
 

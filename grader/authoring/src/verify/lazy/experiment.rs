@@ -78,21 +78,10 @@ impl Subject<'_> {
         records
     }
 
-    /// Returns the checks whose failure costs points, except the lints.
-    fn counted_checks(&self) -> Vec<CheckId> {
+    /// Returns the checks that lazy solutions run: all but the lints, whatever their points.
+    pub(super) fn counted_checks(&self) -> Vec<CheckId> {
         let ids = self.package.checks.iter().map(|check| check.id.clone());
-        let mut passes: Passes = ids.clone().collect();
-        let full_marks = self.mark(&passes);
-
-        let mut counted = Vec::new();
-        for id in ids.filter(|id| id.kind() != CheckKind::Lint) {
-            passes.remove(&id);
-            if self.mark(&passes) < full_marks {
-                counted.push(id.clone());
-            }
-            passes.insert(id);
-        }
-        counted
+        ids.filter(|id| id.kind() != CheckKind::Lint).collect()
     }
 
     fn paste(&self, solution: &Solution) -> Sources {
@@ -107,7 +96,7 @@ pub(super) struct Experiment<'a> {
     /// The indices of the bodies that compile, for each function that the program cannot switch,
     /// such as a `const fn`. Each of these bodies needs a build of its own.
     pub(super) separate: BTreeMap<usize, Vec<usize>>,
-    /// The checks whose failure costs points, except the lints.
+    /// All checks except the lints.
     pub(super) counted: Vec<CheckId>,
     /// The run of each counted check on the reference's bodies in the combined program. Budgets are
     /// not run.

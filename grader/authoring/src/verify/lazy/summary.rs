@@ -37,17 +37,24 @@ impl Study {
 
         // A starter that passes everything is reported with the other faults of starters.
         let exercise = &package.exercise;
-        let has_full_marks = self.best.is_some_and(|best| best.has_full_marks);
+        let has_full_marks = self
+            .best
+            .as_ref()
+            .is_some_and(|best| best.mark >= Points::FULL);
+        let passes_every_check = self.best.is_some_and(|best| best.passes_every_check);
         let is_accepted = exercise.accepted_warnings.contains_key(FULL_MARKS);
-        if is_accepted && (has_full_marks || passes_all(starter)) {
+        if is_accepted && (passes_every_check || passes_all(starter)) {
             summary.warnings.push(Warning::full_marks());
-        } else if has_full_marks && !passes_all(starter) {
+        } else if passes_every_check && !passes_all(starter) {
             let advice = warnings::describe_acceptance(FULL_MARKS, exercise);
             let message = format!(
                 "lazy work gets full marks; strengthen the checks (after editing adopted crates, \
                  repeat `new course`), or {advice}"
             );
             summary.problem = Some(Problem::new(format!("exercises/{}", exercise.id), message));
+        } else if has_full_marks && !passes_every_check {
+            // A check notices the lazy work, and the instructor may give that check any points.
+            summary.warnings.push(Warning::full_marks());
         }
         summary
     }

@@ -11,7 +11,13 @@ fn the_shipped_course_is_fully_translated() {
 
     let found: Vec<String> = packages
         .values()
-        .flat_map(|package| problems(&course, package, &rules))
+        .flat_map(|package| {
+            [
+                problems(&course, package),
+                find_missing(&course, package, &rules),
+            ]
+        })
+        .flatten()
         .map(|problem| problem.to_string())
         .collect();
 
@@ -32,7 +38,7 @@ fn missing_translations_are_reported_only_for_the_languages_of_the_course() {
         [(Language::English, "Merge".into())].into(),
     ));
 
-    let found = problems(&course, &package, &rules);
+    let found = find_missing(&course, &package, &rules);
     assert_eq!(
         found
             .iter()
@@ -46,7 +52,7 @@ fn missing_translations_are_reported_only_for_the_languages_of_the_course() {
     );
 
     rules.languages = vec![Language::English];
-    assert!(problems(&course, &package, &rules).is_empty());
+    assert!(find_missing(&course, &package, &rules).is_empty());
 }
 
 #[test]
