@@ -25,7 +25,13 @@ fn scheduler_separates_racy_and_correct_designs() {
     let catalog = Catalog::read(course, std::slice::from_ref(&id)).unwrap();
     let toolchain = Toolchain::locate("rustc".as_ref(), cache()).unwrap();
     let kit = Kit::locate(cache(), course, &toolchain)
-        .prepare(course, &catalog.packages[&id].exercise, JudgeBuild::Unoptimised, &toolchain, &Silent)
+        .prepare(
+            course,
+            &catalog.packages[&id].exercise,
+            JudgeBuild::Unoptimised,
+            &toolchain,
+            &Silent,
+        )
         .unwrap();
     assert!(kit.is_instrumented);
     let out = scratch();

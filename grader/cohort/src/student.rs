@@ -242,7 +242,9 @@ pub struct Upload {
 impl Upload {
     /// Returns the number of `uploads` that have sources for `exercise`.
     pub fn count_with_exercise(uploads: &[&Self], exercise: &ExerciseId) -> usize {
-        let digests = uploads.iter().filter_map(|upload| upload.work.get(exercise));
+        let digests = uploads
+            .iter()
+            .filter_map(|upload| upload.work.get(exercise));
         digests.flatten().count()
     }
 

@@ -218,11 +218,16 @@ impl Environment {
 
     /// Validates or builds the exercise's kit, and sets the kit's permissions so that sandboxed
     /// jobs can read it.
-    fn prepare_kit(&self, package: &Package, judge_build: JudgeBuild) -> Result<ExerciseKit, KitError> {
+    fn prepare_kit(
+        &self,
+        package: &Package,
+        judge_build: JudgeBuild,
+    ) -> Result<ExerciseKit, KitError> {
         let kit = self.kit.prepare(
             &self.course,
             &package.exercise,
- judge_build,           &self.toolchain,
+            judge_build,
+            &self.toolchain,
             &*self.observer,
         )?;
 

@@ -90,10 +90,7 @@ impl Kit {
         // Versions of a course share a directory, so that cargo reuses third-party crates.
         let directory = cache.join("kit").join(&hasher.finalize().to_hex()[..16]);
         let key = Self::key_of(hasher, course);
-        Self {
-            directory,
-            key,
-        }
+        Self { directory, key }
     }
 
     /// Returns the cache key of a kit: a digest of the input of `hasher` so far, and of the parts

@@ -446,6 +446,16 @@ fn a_hang_is_classified_and_names_the_call() {
 }
 
 #[test]
+fn a_hang_does_not_shorten_the_limits_of_the_next_check() {
+    let events = ask(&request(launcher(""), &["loops", "dawdles_briefly"]));
+
+    let Event::Check { verdict, .. } = &events[1] else {
+        panic!("{events:?}")
+    };
+    assert_eq!(*verdict, Status::Passed);
+}
+
+#[test]
 fn a_thread_that_is_woken_late_is_not_deadlocked() {
     expect("wakes_late", "", Status::Passed, "", &[]);
 }

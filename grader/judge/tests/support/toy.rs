@@ -246,6 +246,13 @@ const CHECKS: &[Check<Script>] = &[
         },
     },
     Check {
+        name: "dawdles_briefly",
+        run: |property| {
+            let script = vec![steps::spoil(Fault::Dawdle); 2];
+            property.every(shrink::by_steps([script]), matches_reference)
+        },
+    },
+    Check {
         name: "wakes_late",
         run: |property| {
             property.every(
