@@ -170,11 +170,9 @@ pub async fn exercise(
             package, rules, reference,
         ));
 
-        // Go a student's way, which builds the solution again. With `--one-in N`, the mutants and
-        // samples are divided among N runs of `verify`. This step is needed only once, so only the
-        // run that gets the first mutant or sample makes it.
-        let gets_first_case = selection.is_in_share(id, 0);
-        if gets_first_case {
+        // Go a student's way, which builds the solution and its dependencies again. A run of
+        // selected cases should be quick, so it leaves this step out.
+        if selection.is_everything() {
             for message in walk::differences(grader, package, rules).await? {
                 problems.push(Problem::new(format!("templates/{id}"), message));
             }
@@ -210,7 +208,7 @@ pub async fn exercise(
 
     // 5. Grade lazy solutions, unless the reference that they are derived from is wrong.
     let mut lazy = lazy::Summary::default();
-    if selection.has_lazy_solutions(id) && (is_reference_right || !plan.has_reference) {
+    if selection.has_lazy_solutions() && (is_reference_right || !plan.has_reference) {
         let study = lazy::study(grader, package, rules).await?;
         lazy = study.summarize(package, rules, plan.starter_checks(package, &outcomes));
     }
@@ -339,7 +337,6 @@ impl<'p> Plan<'p> {
 
         // Three cases come first: the reference, the starter (template), and the "core" case. The
         // core case is the reference with `todo!()` in every function but the core operations.
-        // Selecting cases by name can leave out these three, but `--one-in N` cannot.
         let reference = reference_and_template::reference_case(course, package, rules);
         let has_reference = selection.matches(&reference.location);
         let mut cases = vec![reference];
@@ -358,11 +355,10 @@ impl<'p> Plan<'p> {
         let mutant_cases = mutants.iter().map(Mutant::case).collect();
         let cap_cases = cap::mutant_cases(course, package, &mutants);
 
-        // Append the other cases, filtered by name and by `--one-in N`, which keeps every Nth one.
-        // Each call returns the range of indices that the appended cases have in `cases`.
-        let mutant_indices = append_selected(&mut cases, mutant_cases, package, selection);
-        let cap_indices = append_selected(&mut cases, cap_cases, package, selection);
-        let sample_indices = append_selected(&mut cases, sample_cases, package, selection);
+        // Append the other cases that are selected.
+        let mutant_indices = append_selected(&mut cases, mutant_cases, selection);
+        let cap_indices = append_selected(&mut cases, cap_cases, selection);
+        let sample_indices = append_selected(&mut cases, sample_cases, selection);
         Self {
             mutants: mutant_indices,
             cap_cases: cap_indices,
@@ -384,20 +380,15 @@ impl<'p> Plan<'p> {
 }
 
 /// Appends to `cases`, the crates that `verify` will grade, the `candidates` that `selection`
-/// chooses by name and by `--one-in N`. Returns the range of indices that the appended crates have.
+/// chooses. Returns the range of indices that the appended crates have.
 fn append_selected<'p>(
     cases: &mut Vec<VerifyCase<'p>>,
     mut candidates: Vec<VerifyCase<'p>>,
-    package: &Package,
     selection: Selection<'_>,
 ) -> Range<usize> {
     candidates.retain(|case| selection.matches(&case.location));
 
     let start = cases.len();
-    for (index, case) in candidates.into_iter().enumerate() {
-        if selection.is_in_share(&package.exercise.id, index) {
-            cases.push(case);
-        }
-    }
+    cases.extend(candidates);
     start..cases.len()
 }

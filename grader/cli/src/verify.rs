@@ -23,14 +23,8 @@ pub struct VerifyArgs {
     #[arg(long)]
     mutants: bool,
     /// Only check that, on N other seeds, safety mutants are capped and correct samples pass
-    #[arg(long, value_name = "N", conflicts_with_all = ["mutants", "one_in"], value_parser = clap::value_parser!(u16).range(1..))]
+    #[arg(long, value_name = "N", conflicts_with = "mutants", value_parser = clap::value_parser!(u16).range(1..))]
     seeds: Option<u16>,
-    /// Run one in N mutants and samples, to speed up CI
-    #[arg(long, value_name = "N", default_value_t = 1, hide_default_value = true, value_parser = clap::value_parser!(u16).range(1..))]
-    one_in: u16,
-    /// With --one-in, the share to run. Any N consecutive values of K together run every case once
-    #[arg(long, value_name = "K", default_value_t = 0, requires = "one_in")]
-    share: u64,
     /// Run only the mutants and samples whose name contains TEXT, or the case `reference`,
     /// `template`, `core` or `lazy`. Can be repeated
     #[arg(long = "case", value_name = "TEXT", conflicts_with = "mutants")]
@@ -111,18 +105,9 @@ fn verify_exercises(
     args: &VerifyArgs,
     common: &Common,
 ) -> Result<bool, CliError> {
-    // The mutants and samples are split into `one_in` groups, and only group number `share` is run.
     let selection = Selection {
-        one_in: args.one_in.into(),
-        share: args.share,
         patterns: &args.patterns,
     };
-    if args.one_in > 1 {
-        output::print(&format!(
-            "running one in {} mutants and samples; omit `--one-in` to run all",
-            args.one_in
-        ))?;
-    }
 
     let mut is_valid = true;
 
@@ -336,11 +321,7 @@ fn verify_seeds(
     seeds: u64,
     patterns: &[String],
 ) -> Result<bool, CliError> {
-    let selection = Selection {
-        one_in: 1,
-        share: 0,
-        patterns,
-    };
+    let selection = Selection { patterns };
 
     let mut is_valid = true;
     for (id, package) in &catalog.packages {

@@ -12,7 +12,7 @@ use super::{Problem, core_api, samples};
 use moulinette_compile::reference;
 use moulinette_course::Course;
 use moulinette_course::catalog::Package;
-use moulinette_model::ids::{CheckId, CheckKind};
+use moulinette_model::ids::CheckKind;
 use moulinette_model::scope::Scope;
 use moulinette_model::verdict::Verdict;
 use moulinette_submission::load::Sources;
@@ -26,7 +26,7 @@ const MIN_HARMLESS: usize = 3;
 pub(super) fn problems(course: &Course, package: &Package, mutants: &[Mutant]) -> Vec<Problem> {
     let mut problems = check_core_names(course, package);
 
-    let has_invariants = !invariant_checks(package).is_empty();
+    let has_invariants = !package.invariant_checks().is_empty();
     let harmless = mutants.iter().filter(|mutant| mutant.declared.harmless);
     if has_invariants && harmless.count() < MIN_HARMLESS {
         let message = format!(
@@ -58,7 +58,7 @@ fn check_core_names(course: &Course, package: &Package) -> Vec<Problem> {
 /// Returns a warning for each critical check that belongs to no invariant, if the exercise has
 /// invariants.
 pub(super) fn warn_of_unexplained_checks(package: &Package) -> Vec<Warning> {
-    let explained = invariant_checks(package);
+    let explained = package.invariant_checks();
     if explained.is_empty() {
         return Vec::new();
     }
@@ -78,7 +78,7 @@ pub(super) fn warn_of_unexplained_checks(package: &Package) -> Vec<Warning> {
 /// no core operations or no invariants.
 pub(super) fn core_case<'p>(course: &Course, package: &Package) -> Option<VerifyCase<'p>> {
     let core = &package.exercise.core;
-    if core.is_empty() || invariant_checks(package).is_empty() {
+    if core.is_empty() || package.invariant_checks().is_empty() {
         return None;
     }
 
@@ -104,7 +104,7 @@ pub(super) fn mutant_cases<'p>(
 ) -> Vec<VerifyCase<'p>> {
     let starter = starter(course, package);
     let core = &package.exercise.core;
-    let has_invariants = !invariant_checks(package).is_empty();
+    let has_invariants = !package.invariant_checks().is_empty();
 
     let mut cases = Vec::new();
     for mutant in mutants {
@@ -141,7 +141,7 @@ fn uncapped_case<'p>(
     rule: &'static str,
 ) -> VerifyCase<'p> {
     // These sources are generated, so they are not expected to pass a lint.
-    let mut checks = invariant_checks(package);
+    let mut checks = package.invariant_checks();
     checks.retain(|id| id.kind() != CheckKind::Lint);
     let wanted: Verdicts = checks
         .iter()
@@ -154,18 +154,6 @@ fn uncapped_case<'p>(
         compiles: true,
         judge: Box::new(move |results| results::differences(results, &wanted, rule)),
     }
-}
-
-/// Returns the checks that the exercise's invariants list, sorted by ID.
-pub(super) fn invariant_checks(package: &Package) -> Vec<CheckId> {
-    let mut checks = Vec::new();
-    for check in &package.checks {
-        if !check.invariants.is_empty() {
-            checks.push(check.id.clone());
-        }
-    }
-    checks.sort();
-    checks
 }
 
 fn starter(course: &Course, package: &Package) -> Sources {
@@ -188,7 +176,7 @@ mod tests {
         let course = moulinette_course::testing::built_in_course();
         for (id, package) in Catalog::read(&course, &[]).unwrap().packages {
             let critical = Vec::from_iter(package.rubric.critical().checks.clone());
-            assert_eq!(critical, invariant_checks(&package), "{id}");
+            assert_eq!(critical, package.invariant_checks(), "{id}");
         }
     }
 

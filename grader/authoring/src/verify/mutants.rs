@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde::Deserialize;
 
 use super::case::VerifyCase;
-use super::{Problem, cap, results};
+use super::{Problem, results};
 use moulinette_compile::reference;
 use moulinette_course::Course;
 use moulinette_course::catalog::Package;
@@ -169,7 +169,7 @@ impl Declaration {
         }
 
         // All of `caught_by` must fail, so a check of an invariant among them proves a violation.
-        let of_invariants = cap::invariant_checks(package);
+        let of_invariants = package.invariant_checks();
         let capping_check = self.caught_by.iter().find(|id| of_invariants.contains(id));
         match capping_check {
             None if self.safety => Err(InvalidMutant::SafetyNotCapped(package.exercise.id.clone())),
@@ -224,7 +224,7 @@ impl Mutant {
     /// Returns the checks of invariants that the mutant is declared to fail, in the
     /// order of the declaration.
     pub(super) fn invariant_checks(&self, package: &Package) -> Vec<CheckId> {
-        let of_invariants = cap::invariant_checks(package);
+        let of_invariants = package.invariant_checks();
         let mut checks = self.declared.caught_by.clone();
         checks.retain(|id| of_invariants.contains(id));
         checks

@@ -6,10 +6,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Deserialize;
 
+use super::Problem;
 use super::case::VerifyCase;
 use super::results::{self, Verdicts};
 use super::warnings::Warning;
-use super::{Problem, cap};
 use crate::samples;
 use moulinette_course::Course;
 use moulinette_course::catalog::Package;
@@ -96,7 +96,7 @@ impl Expected {
         package: &Package,
         wanted: &Verdicts,
     ) -> Result<(), InvalidExpected> {
-        let mut checks = cap::invariant_checks(package).into_iter();
+        let mut checks = package.invariant_checks().into_iter();
         let violation = checks.find(|id| !wanted[id].earns());
 
         match (self.keeps_invariants, violation) {

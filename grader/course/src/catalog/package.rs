@@ -62,6 +62,18 @@ pub struct Package {
 }
 
 impl Package {
+    /// Returns the checks that the exercise's invariants list, sorted by ID.
+    pub fn invariant_checks(&self) -> Vec<CheckId> {
+        let mut checks = Vec::new();
+        for check in &self.checks {
+            if !check.invariants.is_empty() {
+                checks.push(check.id.clone());
+            }
+        }
+        checks.sort();
+        checks
+    }
+
     /// Returns whether the exercise has a second protocol and driver, which come from a `checks.rs`
     /// beside a hand-written judge. A handout has that driver, but no `checks.rs`.
     pub fn has_checks_beside_judge(&self) -> bool {
