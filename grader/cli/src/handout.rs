@@ -88,9 +88,9 @@ pub(super) fn run(args: &HandoutArgs, common: &Common) -> Result<Exit, CliError>
     // Report an unusable destination before the build, which can take minutes.
     moulinette_host::permissions::create_dir_all(&args.dir).map_err(failed)?;
 
-    // Every student grades with the handout, after each edit.
-    let unlimited_gradings = |_: &_| usize::MAX;
-    let (env, exercises) = kit::build(course, &catalog, unlimited_gradings, common)?;
+    // Every student runs a handout's judges after each edit. `--public-only` leaves them out.
+    let gradings = if args.public_only { 0 } else { usize::MAX };
+    let (env, exercises) = kit::build(course, &catalog, |_| gradings, common)?;
 
     // For Gradescope only a zip is kept, so the handout itself goes into a temporary folder.
     let staging = if args.gradescope {
