@@ -2,7 +2,7 @@
 //! The [`experiments`] measure the checks of the course instead.
 //!
 //! ```text
-//! cargo run --release -p moulinette-tests --bin bench -- --help
+//! cargo run --release --features bench --bin bench -- --help
 //! ```
 //!
 //! Repeated measurements alternate between the compared commands, so that background load has

@@ -1,0 +1,53 @@
+//! The commands for course authors.
+
+use crate::support::{Site, assert_contains, finish, moulinette, repository};
+
+#[test]
+fn new_writes_a_course_that_verify_accepts_until_its_reference_breaks() {
+    let site = Site::new();
+    site.run("new course course").expect(0);
+    let valid = site.run("verify --course course").expect(0);
+    assert_contains(&valid.stdout, "example valid");
+
+    let path = "course/reference/example/src/lib.rs";
+    site.write(path, site.read(path).replace("seen.insert", "!seen.insert"));
+    let invalid = site.run("verify --course course").expect(1);
+    assert_contains(&invalid.stdout, "reference/example");
+}
+
+#[test]
+fn sample_is_exported_and_its_edit_becomes_a_patch() {
+    let site = Site::new();
+    let run = |arguments| {
+        let mut command = site.command(arguments);
+        command.arg("--course").arg(repository());
+        finish(command).expect(0).stdout
+    };
+    run("sample export out ex00/perfect");
+
+    let path = "out/ex00/perfect/src/lib.rs";
+    site.write(path, site.read(path) + "// An edit.\n");
+    assert_contains(
+        &run("sample diff ex00/perfect out/ex00/perfect"),
+        "+// An edit.",
+    );
+}
+
+#[test]
+fn schema_prints_json_schemas() {
+    for kind in ["scorecard", "rubric", "exercise"] {
+        let schema = moulinette(["schema", kind]).expect(0).json();
+        assert!(
+            schema["$schema"]
+                .as_str()
+                .is_some_and(|text| text.contains("json-schema.org")),
+            "{kind}: {schema}"
+        );
+        assert!(
+            schema["properties"]
+                .as_object()
+                .is_some_and(|all| !all.is_empty()),
+            "{kind}: {schema}"
+        );
+    }
+}

@@ -1,0 +1,165 @@
+//! The commands for students, on ex00 of the built-in course.
+
+use std::fs;
+
+use crate::support::{
+    Sample, Site, Watcher, assert_contains, copy, exercises_below, grade, moulinette, repository,
+};
+
+/// A hidden check that the sample of [`graded_student`] fails.
+const FAILED_CHECK: &str = "hidden/merge_takes_the_maximum_then_ticks";
+
+/// Returns a folder with a faulty solution in `ex00/`, and its scorecard in `card.json`.
+fn graded_student() -> Site {
+    let sample = Sample::named("ex00", "merge-forgets-local-tick");
+
+    let site = Site::new();
+    copy(&sample.directory(), &site.path("ex00"));
+    site.write("card.json", sample.card().to_string());
+    site
+}
+
+/// Corrects the solution of [`graded_student`].
+fn fix_bug(site: &Site) {
+    let bug = "self.counters.entry(local_node.clone()).or_default();";
+    let fixed = site
+        .read("ex00/src/lib.rs")
+        .replace(bug, "self.tick(local_node);");
+
+    // `watch` must not see a half-written file.
+    site.write("fixed", fixed);
+    fs::rename(site.path("fixed"), site.path("ex00/src/lib.rs")).expect("it can be renamed");
+}
+
+#[test]
+fn grade_prints_the_report_of_the_readme() {
+    let readme = fs::read_to_string(repository().join("README.md")).unwrap();
+    let (_, rest) = readme.split_once("```text\n").unwrap();
+    let (report, _) = rest.split_once("```").unwrap();
+
+    let student = repository().join("tests/submissions/student");
+    let printed = grade(&student, "--exercise ex00 --no-cache")
+        .run()
+        .expect(0)
+        .stdout;
+
+    // The lines with numbers of points depend on the rubric, which instructors edit.
+    let counterexample = report.lines().skip_while(|line| !line.contains("rule:"));
+    let lines: Vec<_> = counterexample
+        .take_while(|line| !line.contains("Also:"))
+        .collect();
+    assert!(lines.len() > 4, "{report}");
+    assert_contains(&printed, &lines.join("\n"));
+}
+
+#[test]
+fn grade_gives_a_correct_solution_full_marks() {
+    assert_eq!(Sample::named("ex00", "perfect").card()["mark"], 100.0);
+}
+
+#[test]
+fn init_writes_a_starter_with_its_statement_and_tests() {
+    let site = Site::new();
+    site.run("init work ex00").expect(0);
+
+    assert_contains(&site.read("work/ex00/src/lib.rs"), "todo!(");
+    assert_contains(&site.read("work/ex00/STATEMENT.md"), "VectorClock");
+    assert_contains(&site.read("work/ex00/tests/spec.rs"), "fn test_merge");
+}
+
+#[test]
+fn watch_reports_the_check_that_a_save_fixes() {
+    let site = graded_student();
+    let watcher = Watcher::piped(site.command("watch"));
+    watcher.expect(&["spec/test_merge", "Waiting"]);
+
+    fix_bug(&site);
+    watcher.expect(&["fixed", "spec/test_merge"]);
+}
+
+#[test]
+fn explain_shows_a_counterexample() {
+    let printed = graded_student()
+        .run("explain ex00 --scorecard card.json")
+        .expect(0)
+        .stdout;
+
+    assert_contains(&printed, FAILED_CHECK);
+    assert_contains(&printed, "VectorClock::new();");
+}
+
+#[test]
+fn replay_fails_until_the_bug_is_fixed() {
+    let site = graded_student();
+    let replay = format!("replay card.json --check {FAILED_CHECK}");
+    assert_contains(&site.run(&replay).expect(1).stdout, "still fails");
+
+    fix_bug(&site);
+    site.run(&replay).expect(0);
+}
+
+#[test]
+fn report_renders_a_stored_scorecard() {
+    let page = graded_student()
+        .run("report card.json --format html")
+        .expect(0)
+        .stdout;
+
+    assert_contains(&page, "<html");
+    assert_contains(&page, FAILED_CHECK);
+}
+
+#[test]
+fn show_prints_the_statement() {
+    let statement = fs::read_to_string(repository().join("exercises/ex00/statement.md")).unwrap();
+    let title = statement.lines().next().unwrap();
+
+    assert_contains(&moulinette(["show", "ex00"]).expect(0).stdout, title);
+}
+
+#[test]
+fn policy_prints_the_rules() {
+    assert_contains(&moulinette(["policy"]).expect(0).stdout, "unsafe");
+}
+
+#[test]
+fn list_names_every_exercise_with_its_concepts() {
+    let listed = moulinette(["list"]).expect(0).stdout;
+    let exercises = exercises_below("exercises");
+    let heads: Vec<&str> = listed
+        .lines()
+        .filter(|line| !line.starts_with(' ') && !line.starts_with("assignment "))
+        .filter_map(|line| line.split_whitespace().next())
+        .collect();
+    assert_eq!(heads, exercises);
+    assert_eq!(
+        listed
+            .lines()
+            .filter(|line| line.trim_start().starts_with("topics: ") && line.contains(" (5.4."))
+            .count(),
+        exercises.len(),
+        "{listed}"
+    );
+}
+
+#[test]
+fn doctor_says_what_the_machine_has() {
+    let told = moulinette(["doctor"]).expect(0).stdout;
+    for part in ["toolchain", "linker", "cache", "sandbox"] {
+        assert!(told.lines().any(|line| line.starts_with(part)), "{told}");
+    }
+    assert!(told.contains("active"), "{told}");
+}
+
+#[test]
+fn completions_list_the_options() {
+    for shell in ["bash", "zsh", "fish"] {
+        assert!(
+            moulinette(["completions", shell])
+                .expect(0)
+                .stdout
+                .contains("deadline"),
+            "{shell}"
+        );
+    }
+}

@@ -1,0 +1,79 @@
+//! A fault of the host never becomes a mark, and never stays in the result cache.
+
+use std::fs;
+
+use moulinette_host::cache::{read_checked, write_checked};
+use sandbox::testing::lacks;
+
+use crate::support::{after_shell, cache, fresh_submission, grade};
+
+#[test]
+fn a_strict_umask_does_not_change_the_mark() {
+    assert_eq!(
+        grade(&fresh_submission(""), "-e ex26 -f json")
+            .with_program(after_shell("umask 077", cache()))
+            .run()
+            .expect(0)
+            .json()["mark"],
+        100.0
+    );
+}
+
+#[test]
+fn a_file_size_limit_of_the_host_gives_status_70_and_is_not_cached() {
+    let submission = fresh_submission("");
+    assert_eq!(
+        grade(&submission, "-e ex26 -f json")
+            .with_program(after_shell("ulimit -f 200", cache()))
+            .run()
+            .expect(70)
+            .stdout,
+        ""
+    );
+    assert_eq!(grade(&submission, "-e ex26").card()["mark"], 100.0);
+}
+
+#[test]
+fn a_submission_that_the_host_cannot_read_gets_no_mark() {
+    use std::os::unix::fs::PermissionsExt;
+
+    // Root can read any file.
+    if lacks("file-permissions", !nix::unistd::geteuid().is_root()) {
+        return;
+    }
+    let submission = fresh_submission("");
+    let entry = submission.path().join("ex26/src/lib.rs");
+    fs::set_permissions(entry, fs::Permissions::from_mode(0o000)).unwrap();
+    let outcome = grade(&submission, "-e ex26 -f json").run().expect(70);
+    assert!(
+        outcome.stderr.contains("src/lib.rs`: Permission denied"),
+        "{}",
+        outcome.stderr
+    );
+}
+
+#[test]
+fn no_cache_replaces_the_stored_result() {
+    let sentinel = format!("example error {}", std::process::id());
+    let submission = fresh_submission(&format!("compile_error!({sentinel:?});"));
+    let is_stale = |options: &str| {
+        grade(&submission, &format!("-e ex26 -f json {options}"))
+            .run()
+            .expect(0)
+            .stdout
+            .contains("stale result")
+    };
+    assert!(!is_stale(""));
+    for entry in walkdir::WalkDir::new(cache().join("results"))
+        .into_iter()
+        .flatten()
+    {
+        if let Some(text) = read_checked(entry.path()).filter(|text| text.contains(&sentinel)) {
+            write_checked(entry.path(), &text.replace(&sentinel, "stale result")).unwrap();
+        }
+    }
+    assert_eq!(
+        [is_stale(""), is_stale("--no-cache"), is_stale("")],
+        [true, false, false]
+    );
+}

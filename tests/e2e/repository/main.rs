@@ -1,0 +1,7 @@
+//! The rules of the repository that no lint knows. These tests compile no submission.
+
+#[path = "../support/mod.rs"]
+mod support;
+
+mod cycles;
+mod tidy;

@@ -1,0 +1,136 @@
+//! A course that is quick to grade: ex00 with fewer checks and lower limits.
+
+use std::fs;
+use std::path::Path;
+
+use tempfile::TempDir;
+
+use crate::support::{copy, names, repository, scratch};
+
+/// The public checks to keep.
+const SPECS: [&str; 3] = [
+    "test_basic_tick",
+    "test_merge",
+    "test_bad_bytes_are_an_error",
+];
+
+/// The hidden checks to keep.
+const HIDDEN: [&str; 6] = [
+    "tick_increments_only_its_node",
+    "merge_takes_the_maximum_then_ticks",
+    "known_nodes_lists_the_nodes_that_ticked",
+    "byte_round_trip_preserves_a_clock",
+    "json_round_trip_preserves_an_event",
+    "equality_agrees_with_the_counters",
+];
+
+/// The budgets to keep, for cases that measure them.
+const BUDGETS: [&str; 2] = ["merge-time", "compare-allocations"];
+
+/// Low limits, so that hangs end quickly. The memory limit must be reachable within the CPU limit:
+/// a fresh virtual machine can take 0.3 s to fault in 128 MiB.
+const LIMITS: &str = "[limits]\ncpu_ms = 500\nmemory_mib = 64\noutput_kib = 64\ndisk_mib = 4\nthreads = 8\ncompile_cpu_ms = 4000\n";
+
+/// Writes the course to a temporary directory.
+pub fn create(budgets: bool) -> TempDir {
+    let course = scratch();
+    fs::create_dir_all(course.path().join("templates/fr")).expect("a folder can be made");
+    for file in ["Cargo.toml", "Cargo.lock", "templates/fr/ex00.toml"] {
+        fs::copy(repository().join(file), course.path().join(file)).expect("a file can be copied");
+    }
+    for folder in [
+        "exercises/ex00",
+        "reference/ex00",
+        "templates/ex00",
+        "grader/runner",
+        "grader/judge",
+    ] {
+        copy(&repository().join(folder), &course.path().join(folder));
+    }
+    fs::create_dir(course.path().join("rubrics")).expect("a folder can be made");
+    for rules in ["rubrics/concepts.toml", "rubrics/course.toml"] {
+        fs::copy(repository().join(rules), course.path().join(rules))
+            .expect("a file can be copied");
+    }
+    fs::write(course.path().join("rubrics/ex00.toml"), rubric(budgets)).expect("written");
+    let exercise = course.path().join("exercises/ex00");
+    rewrite(&exercise.join("exercise.toml"), |text| {
+        settings(text, budgets)
+    });
+    rewrite(&exercise.join("spec.rs"), specs);
+    rewrite(&exercise.join("judge.rs"), judge);
+    for module in names(&exercise.join("judge")) {
+        rewrite(&exercise.join("judge").join(module), judge);
+    }
+    course
+}
+
+fn rewrite(path: &Path, edit: impl Fn(&str) -> String) {
+    let text = fs::read_to_string(path).expect("the course has it");
+    fs::write(path, edit(&text)).expect("written");
+}
+
+fn settings(text: &str, budgets: bool) -> String {
+    let (head, rest) = text.split_once("[[budget]]").expect("it has budgets");
+    // The invariants name checks that this course leaves out.
+    let (head, _) = head.split_once("[[invariant]]").expect("it has invariants");
+    let measured = rest.split("[[budget]]").filter(|budget| {
+        budgets
+            && BUDGETS
+                .iter()
+                .any(|id| budget.contains(&format!("id = \"{id}\"")))
+    });
+    let measured: String = measured
+        .map(|budget| format!("[[budget]]{budget}\n"))
+        .collect();
+    format!("{head}{measured}\n{LIMITS}")
+}
+
+fn specs(text: &str) -> String {
+    let mut kept = String::new();
+    let mut lines = text.lines().peekable();
+    while let Some(line) = lines.next() {
+        let named = |next: &&str| {
+            SPECS
+                .iter()
+                .any(|name| next.contains(&format!("fn {name}(")))
+        };
+        if line != "#[test]" || lines.peek().is_some_and(named) {
+            kept += &format!("{line}\n");
+        }
+    }
+    kept
+}
+
+/// Turns the other hidden checks into helpers that nothing calls.
+fn judge(text: &str) -> String {
+    let edit = |item: &str| {
+        let is_kept = HIDDEN
+            .iter()
+            .any(|name| item.contains(&format!("fn {name}(")));
+        match item.strip_prefix("/// R") {
+            Some(rest) if !is_kept => format!("/// Helper: R{rest}"),
+            _ => item.to_owned(),
+        }
+    };
+    let items: Vec<String> = text.split("\n\n").map(edit).collect();
+    format!(
+        "#![allow(dead_code, unused_imports)]\n{}",
+        items.join("\n\n")
+    )
+}
+
+fn rubric(budgets: bool) -> String {
+    const FREE: &str = "{ each = 0, cap = 0 }";
+    let specs = SPECS.iter().map(|name| format!("\"spec/{name}\""));
+    let hidden = HIDDEN.iter().map(|name| format!("\"hidden/{name}\""));
+    let budgets = BUDGETS
+        .iter()
+        .filter(|_| budgets)
+        .map(|name| format!("\"budget/{name}\""));
+    let checks: Vec<String> = specs.chain(hidden).chain(budgets).collect();
+    format!(
+        "exercise = \"ex00\"\npenalties = {{ warning = {FREE}, missing_docs = {FREE}, policy = {FREE} }}\n[[criterion]]\nid = \"all\"\ntitle = \"Tout\"\npoints = 100\nchecks = [{}]\n",
+        checks.join(", ")
+    )
+}

@@ -1,0 +1,33 @@
+//! End-to-end tests of options, kinds of courses and bad input, beyond the main use of a command.
+//!
+//! A test has `#[ignore = "reason"]` if it needs the kit of an exercise other than ex00 and ex26,
+//! or takes more than about 10 s. `.ci/run slow` runs the ignored tests.
+
+#[path = "../support/mod.rs"]
+mod support;
+
+mod advice; // every advised command can be pasted
+mod builds; // one build for checks and budgets
+mod cards; // what a scorecard holds, and that it is the same twice
+mod cli; // the command line: output, messages, exit status
+mod cohort; // whole classes: LMS downloads, rosters, kills, partitions
+mod compatibility; // files that released versions wrote
+mod course_text; // solutions with the API of the course text
+mod courses; // ordinary cargo courses: their kinds of tests, crates and settings
+mod generated; // code that a build script generates, and the loopback
+mod hangs; // deadlocks and endless loops
+mod kits; // kits that are interrupted, or built by two at once
+mod offline; // grading without cargo and without a network
+mod partial; // a missing public item costs only the checks that need it
+mod policy; // what the policy refuses is not run, and what it only prices is graded
+mod races; // controlled thread schedules
+mod replay;
+mod rescore;
+mod retries;
+mod samples; // every sample submission gets its expected verdicts
+mod scheduling; // job slots, deadlines, logging, many submissions
+mod schema; // a reader of JSON Schemas, for the tests of cards
+mod tutorial; // a new course, outside the repository
+mod uploads; // wrapper folders, archives, empty uploads and stored scorecards
+mod verify; // proving a course again after a change
+mod watch; // grading on every save, in a terminal and through a pipe

@@ -1,0 +1,130 @@
+//! `verify` reuses the results of unchanged cases, and tests the cap.
+
+use std::fs;
+use std::hash::{BuildHasher, RandomState};
+
+use moulinette_authoring::verify::files::check_layout;
+use moulinette_course::catalog::Catalog;
+
+use crate::support::{assert_contains, checkout, moulinette, short_course};
+
+/// Returns a mutant whose merge adds the counters. `note` makes its source unique.
+fn mutant(note: &str) -> String {
+    format!(
+        r#"
+[[mutant]]
+name = "merge-adds-counters-{note}"
+mistake = "Merging adds the counters."
+file = "src/clock.rs"
+find = "Some(mine) => *mine = theirs.max(*mine),"
+replace = "/* {note} */ Some(mine) => *mine = mine.saturating_add(theirs.get()),"
+caught_by = ["hidden/merge_takes_the_maximum_then_ticks"]
+"#
+    )
+}
+
+#[test]
+fn misnamed_file_gets_the_closest_known_name() {
+    let mut course = checkout().clone();
+    course.insert("exercises/ex00/check.rs".to_owned(), String::new());
+    let id = "ex00".parse().expect("the ID is valid");
+    let catalog = Catalog::read(checkout(), &[id]).expect("the course is valid");
+
+    let package = catalog.packages.values().next().expect("ex00 exists");
+    let problems = format!("{:?}", check_layout(&course, package));
+    assert_contains(&problems, "is not used; did you mean `checks.rs`?");
+}
+
+#[test]
+#[ignore = "builds another kit"]
+fn unchanged_cases_come_from_the_cache() {
+    let course = short_course::create(false);
+    let mutants = course.path().join("exercises/ex00/mutants.toml");
+    let verify = || {
+        let arguments = ["verify", "--quiet", "ex00", "--course"].map(AsRef::as_ref);
+        let answer = moulinette(arguments.into_iter().chain([course.path().as_os_str()])).stdout;
+        assert!(answer.contains("no samples were checked"), "{answer}");
+        answer.lines().next().unwrap_or_default().to_owned()
+    };
+    let six: String = (0..6).map(|note| mutant(&note.to_string())).collect();
+    fs::write(&mutants, &six).expect("written");
+    verify();
+    let again = verify();
+    // The reference, the template and the mutants; the course has no samples.
+    assert!(again.contains("6/6 mutants caught"), "{again}");
+    assert!(again.ends_with("8 results from the cache"), "{again}");
+
+    // No earlier run has cached this mutant. A process ID would repeat after a reboot.
+    let unique = RandomState::new().hash_one(0).to_string();
+    fs::write(&mutants, six + &mutant(&unique)).expect("written");
+    let more = verify();
+    assert!(more.contains("7/7 mutants caught"), "{more}");
+    assert!(more.ends_with("8 results from the cache"), "{more}");
+
+    // Without the reference no test can be proven, so a count of 0 would mislead.
+    let arguments = ["verify", "--quiet", "ex00", "--case", &unique, "--course"].map(AsRef::as_ref);
+    let selected = moulinette(arguments.into_iter().chain([course.path().as_os_str()])).stdout;
+    assert!(selected.contains("1/1 mutants caught"), "{selected}");
+    assert!(!selected.contains("proven"), "{selected}");
+    assert!(!selected.contains("complete test"), "{selected}");
+}
+
+#[test]
+#[ignore = "builds another kit"]
+fn both_sides_of_the_cap_are_verified() {
+    let course = short_course::create(false);
+    let edit = |path: &str, change: &dyn Fn(String) -> String| {
+        let path = course.path().join(path);
+        fs::write(&path, change(fs::read_to_string(&path).expect("read"))).expect("written");
+    };
+    let problems = |cases: &str| {
+        let arguments =
+            ["verify", "--quiet", "ex00", "--case", cases, "--course"].map(AsRef::as_ref);
+        let answer = moulinette(arguments.into_iter().chain([course.path().as_os_str()])).stdout;
+        // The shortened course leaves some requirements and steps unused.
+        let is_about_cap = |line: &&str| ["core", "mutant"].iter().any(|word| line.contains(word));
+        answer
+            .lines()
+            .skip(1)
+            .filter(is_about_cap)
+            .collect::<Vec<_>>()
+            .join("\n")
+    };
+    edit("exercises/ex00/exercise.toml", &|text| {
+        text + "[[invariant]]\nid = \"I1\"\ntext = \"Ticks count.\"\nchecks = [\"hidden/tick_increments_only_its_node\"]\n"
+    });
+    let slip = |note: &str| mutant(note) + "harmless = true\n";
+    let tick = "Some(counter) => *counter = counter.saturating_add(1),";
+    let harm = format!(
+        "[[mutant]]\nname = \"ticks-twice\"\nmistake = \"A tick adds 2.\"\nfile = \"src/clock.rs\"\nfind = \"{tick}\"\n\
+         replace = \"{}\"\ncaught_by = [\"hidden/merge_takes_the_maximum_then_ticks\"]\nharmless = true\n",
+        tick.replace('1', "2")
+    );
+    edit("exercises/ex00/mutants.toml", &|_| slip("a") + &harm);
+
+    let found = problems("mutant");
+    assert!(found.contains("declare at least 3 mutants"), "{found}");
+    assert!(
+        found.contains("`ticks-twice`: a harmless mutant must not be capped"),
+        "{found}"
+    );
+    assert!(!found.contains("merge-adds"), "{found}");
+    let found = problems("core");
+    assert!(
+        found.contains("`VectorClock::get` is not a core operation"),
+        "{found}"
+    );
+
+    edit("exercises/ex00/exercise.toml", &|text| {
+        text.replace(
+            "core = [",
+            "core = [\"VectorClock::get\", \"VectorClock::gone\",",
+        )
+    });
+    let found = problems("core");
+    assert!(
+        found.contains("`VectorClock::gone`, which is not in the API"),
+        "{found}"
+    );
+    assert!(!found.contains("must call only core operations"), "{found}");
+}

@@ -1,0 +1,176 @@
+//! `watch` grades each save, in a terminal and through a pipe, and leaves nothing behind.
+
+use std::fs::{self, File, Permissions};
+use std::io::{self, Write};
+use std::os::unix::fs::PermissionsExt;
+use std::path::Path;
+use std::process::Command;
+use std::thread;
+use std::time::Duration;
+
+use nix::pty::{Winsize, openpty};
+
+use crate::support::{
+    PROGRAM, Sample, Watcher, cache, command, copy, finish, moulinette, names, scratch,
+};
+
+/// The faulty line of the sample, and its correction.
+const FAULT: &str = "self.counters.entry(local_node.clone()).or_default();";
+const FIX: &str = "self.tick(local_node);";
+
+/// Saves like an editor that replaces the file.
+fn save(file: &Path, text: &str) {
+    let temporary = file.with_file_name(".saving");
+    fs::write(&temporary, text).expect("it can be written");
+    fs::rename(temporary, file).expect("it can be renamed");
+}
+
+#[test]
+#[ignore = "grades many times"]
+fn a_terminal_shows_what_each_save_fixed_and_broke() {
+    let work = scratch();
+    let temporary = scratch();
+    fs::set_permissions(&temporary, Permissions::from_mode(0o755)).unwrap();
+    copy(
+        &Sample::named("ex02", "perfect").directory(),
+        &work.path().join("ex02"),
+    );
+    copy(
+        &Sample::named("ex00", "merge-forgets-local-tick").directory(),
+        &work.path().join("ex00"),
+    );
+    let file = work.path().join("ex00/src/lib.rs");
+    // The comment keeps earlier test runs from having cached these sources.
+    let faulty = format!(
+        "{}// {}\n",
+        fs::read_to_string(&file).unwrap(),
+        file.display()
+    );
+    save(&file, &faulty);
+
+    let size = Winsize {
+        ws_row: 40,
+        ws_col: 100,
+        ws_xpixel: 0,
+        ws_ypixel: 0,
+    };
+    let pty = openpty(&size, None).unwrap();
+    let mut keyboard = File::from(pty.master);
+    let terminal = pty.slave;
+    // Only a controlling terminal turns Ctrl-C into a signal.
+    let mut watch = Command::new("setsid");
+    watch.args(["--ctty", PROGRAM, "watch"]).current_dir(&work);
+    watch
+        .env("MOULINETTE_CACHE", cache())
+        .env("TMPDIR", temporary.path())
+        .env("TERM", "xterm")
+        .env_remove("NO_COLOR");
+    watch
+        .stdin(terminal.try_clone().unwrap())
+        .stdout(terminal.try_clone().unwrap())
+        .stderr(terminal);
+    let mut watcher = Watcher::start(watch, keyboard.try_clone().unwrap());
+    let mut seen = watcher.expect(&[
+        "ex00",
+        "\x1b[31m",
+        "spec/test_merge",
+        "Public tests: 10 of 12",
+        "Waiting",
+    ]);
+
+    save(&file, &faulty.replace(FAULT, "missing();"));
+    seen += &watcher.expect(&["E0425", "missing();", "does not compile", "Waiting"]);
+
+    save(&file, &format!("{faulty}// Still wrong.\n"));
+    seen += &watcher.expect(&["Earlier counterexamples: 0 of", "Waiting"]);
+    assert!(!seen.contains("Fixed") && !seen.contains("Broke"), "{seen}");
+
+    save(
+        &file,
+        &faulty.replace(FAULT, "std::thread::sleep(std::time::Duration::MAX);"),
+    );
+    seen += &watcher.expect(&["Checking ex00"]);
+    save(&file, &faulty.replace(FAULT, FIX));
+    seen += &watcher.expect(&[
+        "Cancelled",
+        "fixed",
+        "spec/test_merge",
+        "Public tests: 12 of 12",
+        "Earlier counterexamples",
+        "fixed",
+        "hidden/merge_takes_the_maximum_then_ticks",
+        "Fixed",
+        "Waiting",
+    ]);
+
+    fs::write(&file, &faulty).unwrap();
+    seen += &watcher.expect(&["broke", "spec/test_merge"]);
+    assert!(!seen.contains("ex02"), "{seen}");
+
+    assert!(!names(temporary.path()).is_empty());
+    keyboard.write_all(b"\x03").unwrap();
+    assert_eq!(watcher.child.wait().unwrap().code(), Some(0));
+    assert_eq!(names(temporary.path()), [""; 0]);
+
+    let mut grade = command();
+    grade.args(["grade", "--exercise", "ex00"]).arg(work.path());
+    let log = finish(grade).expect(0).stderr;
+    assert!(
+        log.contains("ex00: graded"),
+        "watch mode filled the cache: {log}"
+    );
+}
+
+#[test]
+fn a_pipe_gets_plain_lines_as_modules_come_and_go() {
+    for options in [&[][..], &["--poll"]] {
+        let work = scratch();
+        let source = work.path().join("ex00/src");
+        fs::create_dir_all(&source).unwrap();
+        save(&source.join("lib.rs"), "mod clock;\n");
+        let mut watch = command();
+        watch.arg("watch").arg(work.path()).args(options);
+        let watcher = Watcher::piped(watch);
+        let mut seen = watcher.expect(&["E0583", "Waiting"]);
+
+        fs::create_dir(source.join("clock")).unwrap();
+        for name in ["first", "second"] {
+            save(
+                &source.join("clock/mod.rs"),
+                &format!("fn f() {{ {name}() }}\n"),
+            );
+            seen += &watcher.expect(&["E0425", name, "Waiting"]);
+        }
+
+        // Neither of these is a change, so the next run is the one without the module.
+        save(&source.join("lib.rs"), "mod clock;\n");
+        copy(&source, &work.path().join("ex00/target"));
+        thread::sleep(Duration::from_millis(500));
+        fs::remove_dir_all(source.join("clock")).unwrap();
+        seen += &watcher.expect(&["E0583", "Waiting"]);
+        assert_eq!(seen.matches("Checking ex00").count(), 4, "{seen}");
+        assert!(!seen.contains(['\x1b', '\r']), "{seen}");
+    }
+}
+
+#[test]
+fn a_closed_pipe_ends_watching() {
+    let (_, writer) = io::pipe().unwrap();
+    let mut watch = command();
+    watch
+        .args(["watch", "--exercise", "ex00"])
+        .arg(Sample::named("ex00", "perfect").directory());
+    assert!(watch.stdout(writer).status().unwrap().success());
+}
+
+#[test]
+fn a_path_without_exercises_is_refused() {
+    let empty = scratch();
+    for (path, message) in [
+        (PROGRAM, "is not a folder"),
+        (empty.path().to_str().unwrap(), "no exercise was found"),
+    ] {
+        let error = moulinette(["watch", path]).expect(2).stderr;
+        assert!(error.contains(message), "{error}");
+    }
+}
