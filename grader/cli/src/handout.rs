@@ -5,12 +5,15 @@ use std::env::consts::ARCH;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
+use futures_util::future::try_join_all;
 
 use super::{CliError, Common, Exit, Program, init, kit, output, report, selection, session};
 use moulinette_authoring::handout::{self, archive, classroom50, gradescope};
+use moulinette_compile::prebuilt;
 use moulinette_course::Course;
 use moulinette_course::catalog::Catalog;
 use moulinette_course::handout::{Handout, Options};
+use moulinette_engine::run::RunError;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::points::Points;
 
@@ -90,7 +93,11 @@ pub(super) fn run(args: &HandoutArgs, common: &Common) -> Result<Exit, CliError>
 
     // Every student runs a handout's judges after each edit. `--public-only` leaves them out.
     let gradings = if args.public_only { 0 } else { usize::MAX };
-    let (env, exercises) = kit::build(course, &catalog, |_| gradings, common)?;
+    let (grader, mut exercises) = kit::build(course, &catalog, |_| gradings, common)?;
+    let env = &grader.env;
+
+    let runners = try_join_all(exercises.iter_mut().map(prebuilt::add_runner));
+    session::run_interruptible(&grader, runners)?.map_err(RunError::from)?;
 
     // For Gradescope only a zip is kept, so the handout itself goes into a temporary folder.
     let staging = if args.gradescope {
@@ -113,7 +120,7 @@ pub(super) fn run(args: &HandoutArgs, common: &Common) -> Result<Exit, CliError>
     // Students get a copy of this executable with its built-in course erased.
     let embedded = Program::current().embedded;
     let program = embedded.erased_program().map_err(CliError::failed)?;
-    let handout = handout::write(root, &program, &env, &exercises, options).map_err(failed)?;
+    let handout = handout::write(root, &program, env, &exercises, options).map_err(failed)?;
 
     // Load the result as a student would, so that the instructor sees any error first. The empty
     // list selects all exercises.

@@ -2,7 +2,6 @@
 
 use std::io;
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
 use std::time::Duration;
 
 use clap::Subcommand;
@@ -13,11 +12,12 @@ use walkdir::WalkDir;
 
 use super::session::{self, Machine};
 use super::{CliError, Common, Exit, output, selection};
-use moulinette_compile::context::{Context, Environment};
+use moulinette_compile::context::Context;
 use moulinette_compile::kit::Kit;
 use moulinette_compile::prebuilt;
 use moulinette_course::Course;
 use moulinette_course::catalog::{Catalog, exercise_key};
+use moulinette_engine::grade::Grader;
 use moulinette_engine::run::result_cache::ResultCache;
 use moulinette_engine::run::{RunError, RunOptions};
 use moulinette_host::cache;
@@ -48,8 +48,8 @@ pub(super) fn run(action: &KitAction, common: &Common) -> Result<Exit, CliError>
         KitAction::Build(named) => {
             let catalog = selection::catalog(&course, &named.ids(), common)?;
             let no_gradings = |_: &_| 0;
-            let (env, built) = build(course, &catalog, no_gradings, common)?;
-            let directory = directory(&env.course, &env.kit).display();
+            let (grader, built) = build(course, &catalog, no_gradings, common)?;
+            let directory = directory(&grader.env.course, &grader.env.kit).display();
             match built.len() {
                 1 => format!("the kit of 1 exercise is complete: {directory}"),
                 count => format!("the kit of {count} exercises is complete: {directory}"),
@@ -104,8 +104,8 @@ fn clean(common: &Common) -> Result<String, CliError> {
 }
 
 /// Builds the kit of each exercise in `catalog`, and checks that each reference passes its public
-/// checks. Returns the grading environment (course, toolchain and sandbox), and a `Context` for
-/// each exercise, which gives access to the built files.
+/// checks. Returns the grader, and a `Context` for each exercise, which gives access to the built
+/// files.
 ///
 /// `gradings` gives the number of gradings that are expected of an exercise.
 pub(super) fn build(
@@ -113,7 +113,7 @@ pub(super) fn build(
     catalog: &Catalog,
     gradings: impl Fn(&ExerciseId) -> usize,
     common: &Common,
-) -> Result<(Arc<Environment>, Vec<Context>), CliError> {
+) -> Result<(Grader, Vec<Context>), CliError> {
     let machine = Machine::new(common, SandboxMode::Auto)?;
     let grader = machine.into_grader(course, common, None, RunOptions::default(), false);
 
@@ -135,7 +135,7 @@ pub(super) fn build(
         Ok::<_, RunError>(prebuilt::prebuild(&grader.env, package).await?)
     });
     let built = session::run_interruptible(&grader, try_join_all(builds))??;
-    Ok((Arc::clone(&grader.env), built))
+    Ok((grader, built))
 }
 
 /// Removes from the cache the unused parts of the kit (the course's precompiled files), unused

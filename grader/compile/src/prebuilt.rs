@@ -226,15 +226,25 @@ fn install(built: &Path, path: &Path) -> io::Result<()> {
     cache::write_atomically(&path.with_extension("digest"), digest.as_bytes())
 }
 
-/// Builds everything for an exercise that does not depend on a submission. The kit of the returned
-/// context includes the reference's programs.
+/// Builds everything that grading an exercise needs, apart from a submission. The kit of the
+/// returned context includes the reference's programs.
 pub async fn prebuild(env: &Arc<Environment>, package: &Package) -> Result<Context, PrepareError> {
     let context = Context::prepare(env, package, &env.scheduler.queue()).await?;
     context.job(Stage::Kit, with_reference_programs).await
 }
 
-/// Builds the reference's test programs, runner and baseline, and returns a copy of `context` whose
-/// kit has their paths.
+/// Builds the reference's runner, and adds its path to the kit of `context`. Only a replay needs
+/// that runner, but a handout has no reference to build the runner from later.
+pub async fn add_runner(context: &mut Context) -> Result<(), PrepareError> {
+    if context.kit.judged.is_some() {
+        let program = context.job(Stage::Kit, runner).await?;
+        Arc::make_mut(&mut context.kit).reference_runner = program.map(|it| it.path);
+    }
+    Ok(())
+}
+
+/// Builds the reference's test programs and baseline, and returns a copy of `context` whose kit has
+/// their paths.
 fn with_reference_programs(context: &Context) -> Result<Context, PrepareError> {
     let mut extended = context.clone();
     let kit = Arc::make_mut(&mut extended.kit);
@@ -253,7 +263,6 @@ fn with_reference_programs(context: &Context) -> Result<Context, PrepareError> {
             kit.reference_tests.insert(index, path);
         }
     }
-    kit.reference_runner = runner(context)?.map(|program| program.path);
     if context.package.workload.is_some() {
         kit.baseline = Some(baseline(context)?);
     }

@@ -25,10 +25,11 @@ use moulinette_model::progress::{Event, Observer};
 ///
 /// These crates are optimised in all kits. Otherwise, cargo would compile the crate `judge` again
 /// for each combination of optimised and unoptimised dependencies.
-const OFTEN_ALLOWED: [&str; 6] = [
+const OFTEN_ALLOWED: [&str; 7] = [
     "bitflags",
     "cfg-if",
     "cpufeatures",
+    "getrandom",
     "libc",
     "num-traits",
     "serde_json",
@@ -104,8 +105,7 @@ impl Build<'_> {
     /// Returns the Cargo packages that are optimised even if the judge is not, because their speed
     /// can change a verdict.
     ///
-    /// The result has the packages that a student's process links, and the reference, whose running
-    /// time counts in checks with real deadlines. If another exercise has a judge,
+    /// The result has the packages that a student's process links. If another exercise has a judge,
     /// [`OFTEN_ALLOWED`] are added. The dependencies of all these packages are included.
     fn always_optimised<'m>(&self, metadata: &'m Metadata) -> BTreeSet<&'m PackageId> {
         let id = self.exercise;
@@ -119,7 +119,7 @@ impl Build<'_> {
         ];
 
         let has_other_judges = self.has_other_judges();
-        let mut roots = Vec::from_iter(self.reference(metadata));
+        let mut roots = Vec::new();
         for package in &metadata.packages {
             let name = package.name.as_str();
             let is_shared = has_other_judges && OFTEN_ALLOWED.contains(&name);
