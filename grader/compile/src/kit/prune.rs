@@ -131,7 +131,6 @@ mod tests {
     fn only_other_versions_are_unused() {
         let cache = tempfile::tempdir().unwrap();
         let kit = Kit {
-            judge_build: Default::default(),
             directory: cache.path().join("current"),
             key: "K2".to_owned(),
         };

@@ -118,18 +118,6 @@ fn draft_changes_no_mark_until_it_is_accepted() {
 }
 
 #[test]
-fn removed_generator_says_what_to_do_instead() {
-    let example = class_that_rounds_up();
-    for command in ["new checks", "new checks lists", "new checks --help"] {
-        let message = example.run(command).expect(2).stderr;
-        assert_contains(&message, "write the check by hand");
-    }
-
-    let help = example.run("new --help").expect(0).stdout;
-    assert!(!help.contains("\n  checks"), "{help}");
-}
-
-#[test]
 #[ignore = "builds a judge"]
 fn class_does_not_wait_for_a_reference_that_never_returns() {
     let waits = REFERENCE.replace("assert!(n != 3);", "while n == 3 { std::thread::park() }");

@@ -305,7 +305,11 @@ fn verify_prints_the_findings_that_cost_the_reference_points() {
         super::RUBRIC
     );
     course.write("course/rubrics", &[("lists.toml", &rubric)]);
-    let report = course.run("verify").expect(1).stdout;
+    let report = course.run("verify").expect(0).stdout;
+    assert!(
+        report.contains("warning \"reference/penalties\""),
+        "{report}"
+    );
     assert!(report.contains("src/lib.rs:1: "), "{report}");
     assert!(
         report.contains("1 ignored tests are not graded"),
