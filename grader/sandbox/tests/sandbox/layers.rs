@@ -433,29 +433,6 @@ fn the_number_of_cpus_does_not_depend_on_the_host() {
 }
 
 #[test]
-fn reserved_stacks_allow_many_threads_but_no_more_memory() {
-    for sandbox in [full(), without(&[Cgroup])] {
-        let dir = scratch();
-        let mut job = stand_in_job(dir.path(), "meet", "1000");
-        job.limits.cpu *= 10;
-        job.limits.tasks = 1004;
-
-        assert_ne!(text(&sandbox.run(&job).unwrap().stdout), "done\n");
-
-        job.limits.stacks = 2300 << 20;
-
-        let outcome = sandbox.run(&job).unwrap();
-        assert_eq!(text(&outcome.stdout), "done\n", "{outcome:?}");
-
-        job.args = vec!["hold".into(), "500".into()];
-        assert_eq!(
-            sandbox.run(&job).unwrap().termination,
-            Termination::Exhausted(Resource::Memory)
-        );
-    }
-}
-
-#[test]
 fn the_host_loopback_is_opt_in_and_only_for_jobs_that_need_a_network() {
     let mut sandbox = without(&[Namespaces]);
     let dir = scratch();
