@@ -401,7 +401,7 @@ pub(super) fn parse_state(
 
 fn encode(key: &str, contents: impl Serialize) -> io::Result<Vec<u8>> {
     let stored = Stored {
-        format: Format::V3,
+        format: Format::V2,
         key: key.to_owned(),
         contents,
     };

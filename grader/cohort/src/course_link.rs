@@ -41,7 +41,7 @@ impl CourseLink {
     /// Makes the class in `dir` remember the folder `course`.
     pub(super) fn write(dir: &Path, course: &Path) -> io::Result<()> {
         let link = Self {
-            format: Format::V3,
+            format: Format::V2,
             course: fs_err::canonicalize(course)?,
             class: fs_err::canonicalize(dir)?,
             inode: fs_err::metadata(dir)?.ino(),

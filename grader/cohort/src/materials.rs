@@ -66,7 +66,7 @@ impl Materials {
         }
 
         Ok(Self {
-            format: Format::V3,
+            format: Format::V2,
             keys,
             catalog: Snapshot::new(course, catalog),
             statements,

@@ -11,7 +11,7 @@ use super::change::Change;
 use super::judgement::Judgements;
 use super::marker_files::MarkerFiles;
 use super::rubrics::Rubrics;
-use super::storage::Format;
+use super::storage::StateFormat;
 use super::{Attempt, Concern, Platform, Roster, Status, Student, StudentId, Upload};
 use moulinette_course::catalog::Catalog;
 use moulinette_course::checks;
@@ -26,7 +26,7 @@ use moulinette_report::diff::Marks;
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 pub struct ClassState {
     /// The format version.
-    pub(crate) format: Format,
+    pub(crate) format: StateFormat,
     /// The last change that was recorded in the history.
     pub revision: Revision,
     /// The settings that a run changed, if the run has saved this state but has not recorded the

@@ -27,7 +27,17 @@ const SHARED_FILE: u32 = 0o660;
 /// another version is refused.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Format {
-    /// Version 3. The files of moulinette 2.0 are read as this version.
+    /// Version 2.
+    #[default]
+    #[serde(rename = "moulinette.class/2")]
+    V2,
+}
+
+/// Like [`Format`], for `class.json`. Only that file has changed since moulinette 2.0, so 2.0 either
+/// refuses a class or can read all its files.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) enum StateFormat {
+    /// Version 3. The states of moulinette 2.0 are read as this version.
     #[default]
     #[serde(rename = "moulinette.class/3", alias = "moulinette.class/2")]
     V3,

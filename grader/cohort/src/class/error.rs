@@ -12,7 +12,7 @@ use moulinette_model::advise;
 pub enum ClassError {
     #[error(
         "`{dir}` is a class of moulinette 1; first open it with moulinette 2.0, by running \
-         `{rescore}` with that version",
+         `{rescore}` with that version (see docs/stability.md)",
         rescore = advise!("rescore {} --apply", dir.display())
     )]
     ClassOfVersion1 { dir: PathBuf },

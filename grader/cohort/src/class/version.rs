@@ -12,8 +12,9 @@ use crate::{CohortError, storage};
 #[derive(Deserialize)]
 struct VersionKeys {
     format: String,
-    /// Versions 1 and 2 name the same format, but only version 2 writes this key.
-    is_of_version_1_1: Option<bool>,
+    /// Moulinette 1 and 2.0 name the same format, but only 2.0 writes this key.
+    #[serde(rename = "is_of_version_1_1")]
+    key_of_moulinette_2: Option<bool>,
 }
 
 /// Returns whether moulinette 1 wrote `state`, the contents of a `class.json`.
@@ -21,7 +22,7 @@ pub(crate) fn is_of_version_1(state: &[u8]) -> bool {
     let Ok(keys) = serde_json::from_slice::<VersionKeys>(state) else {
         return false;
     };
-    keys.format == "moulinette.class/2" && keys.is_of_version_1_1.is_none()
+    keys.format == "moulinette.class/2" && keys.key_of_moulinette_2.is_none()
 }
 
 impl Class {

@@ -61,7 +61,7 @@ impl HandSheet {
             return Ok(None);
         }
 
-        // The sheet of a restored state may be an old copy, but has no new cells.
+        // Only new points need the old state, which tells the work that they were given for.
         let is_edited = class.state.hand_marks != saved.hand_marks;
         match history::read(&class.dir, number) {
             Err(CohortError::Class(ClassError::StateOfVersion1 { .. })) if is_edited => {

@@ -203,7 +203,7 @@ impl Entry {
         action: Action,
     ) -> Self {
         Self {
-            format: Format::V3,
+            format: Format::V2,
             id: id.to_owned(),
             marker: marker.clone(),
             time: Timestamp::now(),
