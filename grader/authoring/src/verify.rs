@@ -155,7 +155,7 @@ pub async fn exercise(
 
     let mut warnings = translations::warn_of_missing(course, package, rules);
     warnings.extend(cap::warn_of_unexplained_checks(package));
-    warnings.extend(samples::warn_of_points(course, id));
+    warnings.extend(samples::warn_of_obsolete_points_key(course, id));
 
     // 2. Grade the cases.
     let outcomes = case::run(grader, package, &plan.cases).await?;
@@ -170,8 +170,8 @@ pub async fn exercise(
             package, rules, reference,
         ));
 
-        // Go a student's way, which builds the solution and its dependencies again. A run of
-        // selected cases should be quick, so it leaves this step out.
+        // Compare the public checks with `cargo test` in a student's repository. That builds all
+        // dependencies again, so a run of selected cases leaves this step out.
         if selection.is_everything() {
             for message in walk::differences(grader, package, rules).await? {
                 problems.push(Problem::new(format!("templates/{id}"), message));
@@ -247,16 +247,22 @@ pub async fn find_leaks(grader: &Grader, package: &Package) -> Result<Vec<Proble
     Ok(problems)
 }
 
+/// The result of verifying the part of an exercise that one assignment counts.
+pub struct PartVerification {
+    /// The faults of the reference.
+    pub problems: Vec<Problem>,
+    /// The faults of the starter, such as passing the tests. These leave the part valid, because
+    /// the instructor chooses the tests in course.toml.
+    pub warnings: Vec<Problem>,
+}
+
 /// Verifies the part of an exercise that one assignment counts. `package` has only the tests of
 /// that part. The reference must pass them all.
-///
-/// Returns the problems of the reference, and then the warnings about the starter. A starter that
-/// passes the tests is no problem, because the instructor chooses the tests in course.toml.
 pub async fn part(
     grader: &Grader,
     package: &Package,
     rules: &CourseRules,
-) -> Result<(Vec<Problem>, Vec<Problem>), RunError> {
+) -> Result<PartVerification, RunError> {
     let course = &grader.env.course;
     let reference = reference_and_template::reference_case(course, package, rules);
     let must_fail = Vec::new();
@@ -268,7 +274,8 @@ pub async fn part(
 
     let found = describe_wrong_outcomes(&cases, &outcomes);
     let is_of_reference = |problem: &Problem| problem.location == cases[REFERENCE].location;
-    Ok(found.into_iter().partition(is_of_reference))
+    let (problems, warnings) = found.into_iter().partition(is_of_reference);
+    Ok(PartVerification { problems, warnings })
 }
 
 /// Returns a problem for each way in which a verified crate, such as a mutant, did not get its

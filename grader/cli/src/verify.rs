@@ -231,8 +231,8 @@ fn verify_part(
 ) -> Result<bool, CliError> {
     let part = package.part(name).map_err(CliError::usage)?;
     let work = verify::part(grader, &part, &catalog.rules);
-    let (faults, warnings) = session::run_interruptible(grader, work)??;
-    problems.extend(faults);
+    let verification = session::run_interruptible(grader, work)??;
+    problems.extend(verification.problems);
 
     let id = &package.exercise.id;
     let checks = moulinette_report::count(part.checks.len(), "check");
@@ -242,7 +242,7 @@ fn verify_part(
     for problem in problems {
         output::print(&format!("  {problem}"))?;
     }
-    for warning in warnings {
+    for warning in verification.warnings {
         output::print(&format!("  warning: {warning}"))?;
     }
     Ok(is_valid)
@@ -276,7 +276,10 @@ fn summarize(package: &Package, verification: &Verification, selection: Selectio
     // Failing a critical check caps an exercise's points. The `cap_cases` are mutants that test
     // whether harmful mistakes are capped and harmless ones are not.
     if verification.cap_cases.total > 0 {
-        line += &format!("{} rightly capped or not, ", verification.cap_cases);
+        line += &format!(
+            "{} keep or violate the invariants as declared, ",
+            verification.cap_cases
+        );
     }
     if verification.samples.total > 0 {
         line += &format!("{} samples as expected, ", verification.samples);

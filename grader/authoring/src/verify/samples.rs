@@ -53,11 +53,11 @@ pub(super) enum InvalidExpected {
     #[error("`{name}` is not a check of {exercise}")]
     UnknownCheck { name: String, exercise: ExerciseId },
     #[error(
-        "has `keeps_invariants = true`, but the sample does not pass `{0}`, which tests an invariant; move the exact rule to an ordinary check"
+        "has `keeps_invariants = true`, but the sample does not pass `{0}`, which tests an invariant; make that check accept harmless work, or correct the key"
     )]
     InvariantViolated(CheckId),
     #[error(
-        "has `keeps_invariants = false`, but the sample passes the checks of all invariants; add a check that the sample fails to an `[[invariant]]`"
+        "has `keeps_invariants = false`, but the sample passes the checks of all invariants; list one of the sample's failed checks in an `[[invariant]]`, or correct the key"
     )]
     InvariantsKept,
 }
@@ -127,8 +127,11 @@ impl Expected {
         }
 
         let found: BTreeSet<_> = findings.iter().map(|finding| finding.kind).collect();
-        let lacks_kind = found != *expected;
-        lacks_kind.then(|| format!("{MISMATCH}: `findings` lists a kind that does not occur"))
+        let absent = expected.difference(&found).next()?;
+        let name = serde_json::json!(absent);
+        Some(format!(
+            "{MISMATCH}: `findings` lists {name}, but the sample has no such finding"
+        ))
     }
 }
 
@@ -253,7 +256,10 @@ fn choose_scope(expected: &Expected, wanted: &Verdicts) -> Scope {
 }
 
 /// Returns one warning if any samples of the exercise still have the key `points`.
-pub(super) fn warn_of_points(course: &Course, exercise: &ExerciseId) -> Option<Warning> {
+pub(super) fn warn_of_obsolete_points_key(
+    course: &Course,
+    exercise: &ExerciseId,
+) -> Option<Warning> {
     let has_points = |sample: &Sample| {
         let expected = sample.read_expected(course);
         expected.is_ok_and(|expected| expected.points.is_some())
