@@ -1,7 +1,7 @@
 //! End-to-end tests that depend on the user and the host: the sandbox, permissions and faults.
 //!
-//! A test has `#[ignore = "reason"]` if it needs the kit of an exercise other than ex00 and ex26,
-//! or takes more than about 10 s. `.ci/run hostile` runs the ignored tests.
+//! A test has `#[ignore = "reason"]` if it optimises a judge, needs a kit other than those of ex00
+//! and ex26, or takes more than about 10 s. `.ci/run hostile` runs the ignored tests.
 
 #[path = "../support/mod.rs"]
 mod support;
