@@ -20,7 +20,8 @@ const POLICIES: [&str; 2] = ["POLICY.md", "docs/policy.fr.md"];
 const ENGINE: &str = "moulinette-engine";
 
 /// The only dependency of the engine that the digest leaves out. Scoring starts from stored results
-/// and is repeated in every run. `tests/e2e/repository/tidy.rs` checks that no earlier stage calls it.
+/// and is repeated in every run. `tests/e2e/repository/tidy.rs` checks that no earlier stage calls
+/// it.
 const SCORE: &str = "moulinette-score";
 
 /// The start of a test module inside a source file.

@@ -2,7 +2,8 @@
 //!
 //! A message never spells out a command. It calls [`advise!`](crate::advise), which quotes the
 //! values and repeats those options of the current run that the command needs.
-//! `tests/e2e/variations/advice.rs` finds commands that are written in another way, and parses every template.
+//! `tests/e2e/variations/advice.rs` finds commands that are written in another way, and parses
+//! every template.
 
 use std::cell::Cell;
 use std::fmt::{self, Display};
