@@ -139,3 +139,19 @@ impl ResultCache {
         self.directory.join(&name[..2]).join(name.as_str())
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use std::time::Duration;
+
+    /// A time that is halfway between two microseconds must round in the same way after storage.
+    #[test]
+    fn stored_times_are_read_back_exactly() {
+        for micros in 24_000..25_000 {
+            let wall_ms = Duration::from_nanos(micros * 1000 + 500).as_secs_f64() * 1e3;
+
+            let stored = serde_json::to_string(&wall_ms).unwrap();
+            assert_eq!(serde_json::from_str::<f64>(&stored).unwrap(), wall_ms);
+        }
+    }
+}
