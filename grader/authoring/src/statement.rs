@@ -5,8 +5,10 @@
 //! - `{{requirements R3-R7}}` or `{{requirements R3}}`: some of them.
 //! - `{{points}}`: one table row per public criterion. The statement supplies the header row, so
 //!   that it is in the language of the course. A last row states the cap for critical checks;
-//!   `{{points TITLE}}` replaces its default title. The invariants that can cap the mark and the
-//!   core operations follow the table.
+//!   `{{points TITLE}}` replaces its default title.
+//! - `{{invariants}}`: the invariants and the core operations. Without this placeholder, they follow
+//!   the table of points.
+//! - `{{completion}}`: the declarations that the course text lacks, with their explanation.
 //!
 //! A statement without a placeholder for requirements gets them all at its end.
 
@@ -56,6 +58,10 @@ pub fn render(course: &Course, package: &Package, language: Language) -> String 
 
 /// Returns the lines of `source`, with each placeholder replaced by the lines that it stands for.
 fn expand_placeholders(source: &str, package: &Package) -> Vec<String> {
+    let places_invariants = source
+        .lines()
+        .any(|line| matches!(Line::parse(line, &[]), Line::Invariants));
+
     let mut lines = Vec::new();
     for line in source.lines() {
         match Line::parse(line, &package.exercise.requirements) {
@@ -67,7 +73,17 @@ fn expand_placeholders(source: &str, package: &Package) -> Vec<String> {
             }
             Line::Points(cap_title) => {
                 lines.extend(point_rows(package, &cap_title));
-                lines.extend(cap_lines(package));
+                if !places_invariants && !package.exercise.invariants.is_empty() {
+                    lines.push(String::new());
+                    lines.push(describe_invariants(package));
+                }
+            }
+            Line::Invariants => lines.push(describe_invariants(package)),
+            Line::Completion => {
+                if let Some(completion) = &package.exercise.completion {
+                    let text = completion.text.get(locale::current()).trim();
+                    lines.push(format!("{text}\n\n{}", completion.declarations.trim()));
+                }
             }
         }
     }
@@ -238,44 +254,38 @@ fn point_rows(package: &Package, cap_title: &str) -> Vec<String> {
     rows
 }
 
-/// Returns the Markdown lines of an exercise's statement that explain when the points are capped.
+/// Returns the paragraphs of a statement that list the exercise's invariants.
 ///
-/// The lines list the invariants (safety conditions) that a critical check tests, since failing
-/// such a check caps the points. Then they name the core operations, which are the functions that
-/// those checks may call. The result is empty if no invariant has a critical check.
-fn cap_lines(package: &Package) -> Vec<String> {
+/// The invariants that a critical check tests come first, with the cap and the core operations,
+/// which are the functions that those checks may call.
+fn describe_invariants(package: &Package) -> String {
     let critical = package.rubric.critical();
-    let mut items = Vec::new();
+    let mut capping = Vec::new();
+    let mut others = Vec::new();
     for invariant in &package.exercise.invariants {
-        let is_critical = invariant
-            .checks
-            .iter()
-            .any(|id| critical.checks.contains(id));
-        if is_critical {
-            let text = unwrap_lines(invariant.text.get(locale::current()));
-            items.push(format!("- **{}.** {text}", invariant.id));
+        let text = unwrap_lines(invariant.text.get(locale::current()));
+        let item = format!("- **{}.** {text}", invariant.id);
+
+        let mut checks = invariant.checks.iter();
+        if checks.any(|id| critical.checks.contains(id)) {
+            capping.push(item);
+        } else {
+            others.push(item);
         }
     }
-    if items.is_empty() {
-        return Vec::new();
+
+    let mut paragraphs = Vec::new();
+    if !capping.is_empty() {
+        let operations = format!("`{}`", package.exercise.core.join("`, `"));
+        paragraphs.push(tr!("cap-invariants", cap = critical.cap));
+        paragraphs.push(capping.join("\n"));
+        paragraphs.push(tr!("cap-core", operations = operations));
     }
-
-    let operations: Vec<String> = package
-        .exercise
-        .core
-        .iter()
-        .map(|name| format!("`{name}`"))
-        .collect();
-
-    let mut lines = vec![
-        String::new(),
-        tr!("cap-invariants", cap = critical.cap),
-        String::new(),
-    ];
-    lines.extend(items);
-    lines.push(String::new());
-    lines.push(tr!("cap-core", operations = operations.join(", ")));
-    lines
+    if !others.is_empty() {
+        paragraphs.push(tr!("uncapped-invariants"));
+        paragraphs.push(others.join("\n"));
+    }
+    paragraphs.join("\n\n")
 }
 
 /// Returns a row such as `| Merging | 20 | R2, R3 |`. Its last cell lists the requirements that
@@ -335,7 +345,7 @@ mod tests {
                     assert!(text.contains(&format!(
                         "| {} | {} |",
                         criterion.title.get(language),
-                        criterion.points
+                        criterion.possible()
                     )));
                 }
             }

@@ -168,6 +168,9 @@ fn describe(rubric: &Rubric) -> String {
             penalty.each, penalty.cap
         );
     }
+    if penalties.docs_of_functions_only {
+        text += "  Only functions need documentation\n";
+    }
     text
 }
 

@@ -25,6 +25,9 @@ pub(super) struct UpdateArgs {
     /// Put a removed student back; can be repeated
     #[arg(long, value_name = "ID")]
     reinstate: Vec<String>,
+    /// From now on, give work that lacks a completion the lower bound of its range as a final mark
+    #[arg(long)]
+    require_completions: bool,
     /// Continue even if the run undoes an applied change, withdraws marks, or uses adjustments that
     /// were written for another scale
     #[arg(long)]
@@ -46,7 +49,7 @@ impl UpdateArgs {
         update
     }
 
-    /// Applies `--remove`, `--reinstate` and `--lang` to the class. Then loads the current rubrics,
+    /// Applies these options and `--lang` to the class. Then loads the current rubrics,
     /// adjustments and hand marks into the class, and records the folder of its course.
     pub(crate) fn prepare(
         &self,
@@ -57,6 +60,7 @@ impl UpdateArgs {
     ) -> Result<(), CliError> {
         let state = &mut update.class.state;
         state.language = common.lang.unwrap_or(state.language);
+        state.requires_completions |= self.require_completions;
         state.enrol(&self.remove, &self.reinstate)?;
         update.prepare(course, catalog)?;
         remember_course(update, course, catalog, common)

@@ -150,10 +150,17 @@ fn verify_exercises(
             output::print(&format!("  {line}"))?;
         }
 
-        // Unless `--assignment` or `--case` was given, also verify the part that each assignment
-        // counts. No list of leaks is passed, since the verification above covers the whole
-        // exercise.
+        // Unless `--assignment` or `--case` was given, also verify the parts that count without
+        // extensions and in each assignment. No list of leaks is passed, since the verification
+        // above covers the whole exercise.
         if common.assignment.is_none() && args.patterns.is_empty() {
+            let mut required = package.clone();
+            required.drop_extensions(&grader.env.course)?;
+            if required.checks.len() < package.checks.len() {
+                let label = "without extensions";
+                is_valid &= verify_subset(grader, catalog, &required, label, Vec::new())?;
+            }
+
             for name in package.parts.keys() {
                 if counts_only_some_tests(package, name) {
                     is_valid &= verify_part(grader, catalog, package, name, Vec::new())?;
@@ -227,18 +234,30 @@ fn verify_part(
     catalog: &Catalog,
     package: &Package,
     name: &str,
-    mut problems: Vec<Problem>,
+    problems: Vec<Problem>,
 ) -> Result<bool, CliError> {
     let part = package.part(name).map_err(CliError::usage)?;
-    let work = verify::part(grader, &part, &catalog.rules);
+    verify_subset(grader, catalog, &part, &format!("in `{name}`"), problems)
+}
+
+/// Verifies `part`, an exercise with only some of its checks, like [`verify_part`]. `label` says
+/// which checks those are.
+fn verify_subset(
+    grader: &Grader,
+    catalog: &Catalog,
+    part: &Package,
+    label: &str,
+    mut problems: Vec<Problem>,
+) -> Result<bool, CliError> {
+    let work = verify::part(grader, part, &catalog.rules);
     let verification = session::run_interruptible(grader, work)??;
     problems.extend(verification.problems);
 
-    let id = &package.exercise.id;
+    let id = &part.exercise.id;
     let checks = moulinette_report::count(part.checks.len(), "check");
     let is_valid = problems.is_empty();
     let state = if is_valid { "valid" } else { "NOT VALID" };
-    output::print(&format!("{id} in `{name}` {state}: {checks}"))?;
+    output::print(&format!("{id} {label} {state}: {checks}"))?;
     for problem in problems {
         output::print(&format!("  {problem}"))?;
     }

@@ -240,10 +240,18 @@ fn status_of(card: &Scorecard) -> (Status, String) {
         );
         return (Status::Provisional, reason);
     }
-    if card.provisional {
+    if card.has_inconclusive_check() {
         let reason =
             "a check was inconclusive, so the mark is a range; the next grading tries it again";
         return (Status::Provisional, reason.to_owned());
+    }
+    if let Some(exercise) = card.exercises.iter().find(|it| it.awaits_completion()) {
+        let reason = format!(
+            "{} lacks the declarations of its completion, so the mark is a range; ask for a new \
+             upload, or make the lower bound final with `rescore --apply --require-completions`",
+            exercise.id
+        );
+        return (Status::Provisional, reason);
     }
     (Status::Graded, String::new())
 }

@@ -45,6 +45,9 @@ pub struct ClassState {
     pub assignment: Option<String>,
     /// The language of the students' reports.
     pub language: Language,
+    /// Whether the marks of work that lacks a completion are final.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub requires_completions: bool,
     /// The LMS that uploads came from, if any.
     pub platform: Platform,
     /// Each student's mark, as calculated when this state was recorded; see [`Self::revision`].

@@ -45,7 +45,12 @@ impl<'a> Reports<'a> {
             scorer: Scorer::new(class, catalog)?,
             students,
             public: LazyCell::new(Box::new(|| interim::without_secret_checks(catalog))),
-            public_inputs: digest(&(&state.rubrics, &state.settings, state.language)),
+            public_inputs: digest(&(
+                &state.rubrics,
+                &state.settings,
+                state.language,
+                state.requires_completions,
+            )),
             private_inputs: digest(&(&state.adjustments, &state.hand_marks, &state.marks_files)),
         })
     }

@@ -94,7 +94,11 @@ impl Context {
         static BUILDING_JUDGED: Mutex<()> = Mutex::const_new(());
         static BUILDING_UNJUDGED: Mutex<()> = Mutex::const_new(());
 
-        let package = Arc::new(package.clone());
+        let mut package = package.clone();
+        if package.exercise.network_optional && !env.sandbox.has_loopback() {
+            package.exercise.network = sandbox::Network::None;
+        }
+        let package = Arc::new(package);
         let validate_or_build = {
             let env = Arc::clone(env);
             let package = Arc::clone(&package);

@@ -44,7 +44,7 @@ pub struct Invalid(pub Vec<Diagnostic>);
 
 impl Catalog {
     /// Reads the course's rules and the `wanted` exercises, or all exercises if `wanted` is empty.
-    /// If course.toml has `extensions = false`, the checks of extension requirements are removed.
+    /// Unless course.toml has `extensions = true`, the checks of extension requirements are removed.
     ///
     /// # Errors
     ///
@@ -62,7 +62,7 @@ impl Catalog {
     /// Reads the course's rules and the `wanted` exercises, or all exercises if `wanted` is empty.
     ///
     /// Unlike [`Catalog::read`], this keeps the checks of extensions (requirements that go beyond
-    /// the course text) even if course.toml has `extensions = false`.
+    /// the course text) whatever course.toml says.
     pub fn read_with_extensions(course: &Course, wanted: &[ExerciseId]) -> Result<Self, Invalid> {
         let mut problems = Vec::new();
         // With default rules in place of invalid ones, the exercises can still be checked.

@@ -11,8 +11,9 @@ const UNUSED_FILES: [&str; 4] = [".md", "/mutants.toml", "/starters.lock", "/tes
 
 /// The settings of exercise.toml that the exercise's digest leaves out. No verdict depends on these
 /// settings, except on `lint`, which the catalog adds to the cache key of the results.
-const PROSE_KEYS: [&str; 8] = [
+const PROSE_KEYS: [&str; 9] = [
     "lint",
+    "completion",
     "title",
     "summary",
     "requirement",

@@ -24,6 +24,9 @@ pub fn unsupported(sandbox: &dyn Sandbox, mode: &str, exercise: &Exercise) -> Op
         }
     }
 
+    if exercise.network_optional {
+        return None;
+    }
     missing_network(sandbox, exercise.network)
 }
 

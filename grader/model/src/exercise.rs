@@ -39,6 +39,10 @@ pub struct Exercise {
     /// Whether the exercise's processes may talk to each other over loopback.
     #[serde(default)]
     pub network: Network,
+    /// Whether only submissions use the `network`, and the checks do not. A host without a private
+    /// loopback network can then grade work that uses no sockets.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub network_optional: bool,
     /// Whether the exercise uses generated code. The reference's build script runs when the kit is
     /// built, and submissions include its output from `OUT_DIR`. The build scripts of submissions
     /// are ignored.
@@ -77,6 +81,9 @@ pub struct Exercise {
     /// The `--cfg` options and environment variables that a `.cargo/config.toml` would set.
     #[serde(default, skip_serializing_if = "CargoConfig::is_empty")]
     pub cargo: CargoConfig,
+    /// The declarations that the course text lacks, and that the checks of the main subject need.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub completion: Option<Completion>,
     /// The requirements, in statement order.
     #[serde(default, rename = "requirement")]
     pub requirements: Vec<Requirement>,
@@ -226,6 +233,17 @@ impl Module {
 }
 
 impl Exercise {
+    /// Whether any of the requirements with these `ids` is an extension.
+    pub fn has_extension_among(&self, ids: &[String]) -> bool {
+        let mut requirements = self.requirements.iter();
+        requirements.any(|requirement| requirement.extension && ids.contains(&requirement.id))
+    }
+
+    /// Whether `id` is the check that looks for the declarations of the completion.
+    pub fn is_completion_check(&self, id: &CheckId) -> bool {
+        self.completion.as_ref().is_some_and(|it| it.check == *id)
+    }
+
     /// Whether the exercise's tests and submissions may start programs.
     pub fn starts_programs(&self) -> bool {
         self.may_use(Module::StdProcess) || self.may_use(Module::TokioProcess)
@@ -337,8 +355,8 @@ pub struct Requirement {
     /// The codes of the concepts that the requirement covers, such as `5.4.4.k`.
     #[serde(default)]
     pub concepts: Vec<String>,
-    /// Whether the requirement needs API that the course text lacks. `extensions = false` in
-    /// course.toml drops every check that names such a requirement.
+    /// Whether the requirement goes beyond the course text. The checks that name such a requirement
+    /// count only with `extensions = true` in course.toml.
     #[serde(default)]
     pub extension: bool,
 }
@@ -372,6 +390,22 @@ impl Requirement {
             None => text,
         }
     }
+}
+
+/// The table `[completion]`: declarations that students must add to the course text. Work without
+/// these declarations gets a provisional mark.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[schemars(deny_unknown_fields)]
+pub struct Completion {
+    /// What the declarations are for and what they must do, in Markdown.
+    pub text: Text,
+    /// The declarations, as code blocks of Markdown.
+    pub declarations: String,
+    /// A public test that compiles exactly if the submission has the declarations.
+    pub check: CheckId,
+    /// The crates whose versions the declarations fix.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub crates: Vec<String>,
 }
 
 /// A safety invariant. A rubric that lists it under `critical` caps the marks of work that breaks it.

@@ -125,6 +125,8 @@ pub struct Penalties {
     pub warning: Penalty,
     /// Public items without documentation.
     pub missing_docs: Penalty,
+    /// Whether `missing_docs` applies only to functions and methods.
+    pub docs_of_functions_only: bool,
     /// Violations of the policy that did not stop the build.
     pub policy: Penalty,
 }

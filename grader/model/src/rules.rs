@@ -53,6 +53,8 @@ pub struct CourseRules {
     pub lacks_time_zone: bool,
     /// Whether extension requirements are graded.
     pub extensions: bool,
+    /// Whether the mark of work that lacks a completion is final. Only a class can set this.
+    pub requires_completions: bool,
     /// The penalties that apply unless a rubric overrides them.
     pub penalties: Penalties,
     /// The lints of all exercises.
@@ -241,7 +243,8 @@ impl Default for CourseRules {
             languages: vec![Language::English],
             time_zone: TimeZone::UTC,
             lacks_time_zone: false,
-            extensions: true,
+            extensions: false,
+            requires_completions: false,
             penalties: Penalties::default(),
             lints: Vec::new(),
             critical_cap: Critical::default().cap,

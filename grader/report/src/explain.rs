@@ -9,7 +9,9 @@ use moulinette_score::scorecard::{CheckScore, ExerciseScore, RequirementScore, S
 
 use super::failures::{self, Failure, Section};
 use super::page::{BOLD, DIM, FAILED, PASSED, PLAIN, Page, WARNING};
-use super::{Options, excerpts, gates, hand_marks, lints, overall, reason, replay, view};
+use super::{
+    Options, completion, excerpts, gates, hand_marks, lints, overall, reason, replay, view,
+};
 
 /// The most lines that are shown of each counterexample when a whole exercise is explained.
 const MAX_STEP_LINES: usize = 20;
@@ -147,6 +149,11 @@ fn suggest_check(name: &str, ids: &[String]) -> String {
 /// the terminal report `page`. The first argument of `page.text` is the indentation.
 fn write_exercise(page: &mut Page, card: &Scorecard, exercise: &ExerciseScore, options: &Options) {
     page.text(0, BOLD, &view::exercise_headline(card, exercise));
+    if let Some(missing) = &exercise.missing_completion {
+        page.text(2, WARNING, &tr!("completion-missing"));
+        completion::write(page, missing);
+    }
+
     // If a critical check did not pass, the points are capped. This sentence says so.
     let cap_sentence = view::cap(exercise);
     if let Some(sentence) = &cap_sentence {

@@ -11,7 +11,7 @@ use moulinette_score::scorecard::{ExerciseScore, Scorecard};
 
 use super::failures::{self, Failure};
 use super::markup::prose;
-use super::{Heading, Options, escape, gates, overall, view};
+use super::{Heading, Options, completion, escape, gates, overall, view};
 
 mod failure;
 mod lanes;
@@ -68,6 +68,7 @@ pub(crate) fn render(card: &Scorecard, options: &Options) -> String {
                 @if let Some(heading) = &options.heading { (subject(heading)) }
                 @for (outcome, line) in gates::lines(card) { p.(gate_class(outcome)) { (prose(&line)) } }
                 @for notice in overall::general_notices(card) { p.warning { (prose(&notice)) } }
+                @for exercise in &card.exercises { (completion::html(exercise)) }
                 (overview(card, &sections))
                 (marked::render(card, options))
                 @for section in &sections { (details(card, section, max_rows, options)) }

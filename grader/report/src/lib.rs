@@ -24,6 +24,7 @@ use moulinette_score::scorecard::{Audience, Scorecard};
 
 pub mod class;
 pub mod classroom50;
+mod completion;
 pub mod diff;
 pub mod escape;
 mod excerpts;

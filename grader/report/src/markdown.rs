@@ -5,7 +5,7 @@ use moulinette_score::scorecard::{ExerciseScore, RequirementScore, Scorecard};
 
 use super::escape::{fenced, markdown, markdown_prose};
 use super::failures::{self, Failure, Section};
-use super::{gates, hand_marks, lints, overall, reason, view};
+use super::{completion, gates, hand_marks, lints, overall, reason, view};
 
 /// The number of bytes that the details of all exercises may take together. GitHub rejects a job
 /// summary above 1 MiB.
@@ -108,7 +108,7 @@ pub(crate) fn exercise_output(card: &Scorecard, exercise: &ExerciseScore) -> Str
 fn details(card: &Scorecard, exercise: &ExerciseScore) -> String {
     // A block is a piece of Markdown, such as a list or a code fence. `item` renders one line as a
     // list item.
-    let mut blocks: Vec<String> = Vec::new();
+    let mut blocks = vec![completion::markdown(exercise)];
     blocks.push(view::lost_points(exercise).into_iter().map(item).collect());
     for error in &exercise.errors {
         blocks.push(fenced("text", &view::compile_error(error)));

@@ -167,7 +167,10 @@ fn list_notices(card: &Scorecard, hand_marks: Vec<String>) -> Vec<String> {
     if card.scale != Scale::default() && card.exercises.iter().any(view::has_details) {
         lines.push(tr!("scale-notice", scale = card.scale));
     }
-    if card.provisional {
+    for exercise in card.exercises.iter().filter(|it| it.awaits_completion()) {
+        lines.push(tr!("completion-notice", exercise = exercise.id));
+    }
+    if card.has_inconclusive_check() {
         lines.push(tr!("provisional-notice"));
     }
     lines

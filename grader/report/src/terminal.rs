@@ -8,7 +8,7 @@ use moulinette_score::scorecard::{ExerciseScore, Scorecard, State};
 
 use super::failures::{self, Failure};
 use super::page::{self, BOLD, DIM, FAILED, PASSED, PLAIN, Page, WARNING};
-use super::{Options, gates, hand_marks, overall, view};
+use super::{Options, completion, gates, hand_marks, overall, view};
 
 mod first_fix;
 
@@ -41,10 +41,11 @@ pub(crate) fn render(card: &Scorecard, options: &Options) -> String {
     page.blank();
 
     // An exercise has details if it has a check that did not pass, a finding or a late deduction.
-    let to_fix: Vec<_> = submitted
+    let mut to_fix: Vec<_> = submitted
         .into_iter()
         .filter(|exercise| view::has_details(exercise))
         .collect();
+    to_fix.sort_by_key(|exercise| exercise.missing_completion.is_none());
     write_fixes(&mut page, card, &to_fix);
     page.blank();
 
@@ -77,6 +78,10 @@ fn write_fixes(page: &mut Page, card: &Scorecard, exercises: &[&ExerciseScore]) 
         let problem = heading(exercise, &failures);
         let title = tr!("labelled", label = exercise.id, text = problem);
         page.excerpt(0, BOLD, &title, 2);
+        if let Some(missing) = &exercise.missing_completion {
+            completion::write(page, missing);
+            continue;
+        }
         if let Some(cap) = view::cap(exercise) {
             page.text(2, WARNING, &cap);
         }

@@ -98,7 +98,7 @@ fn score_in_course(
         .as_ref()
         .map(|marks| marks.get(&result.exercise.id).unwrap_or(&no_marks));
 
-    let mut score = exercise::score(result, hand_marks);
+    let mut score = exercise::score(result, rules, hand_marks);
     score.weight = rules.weight(&score.id);
 
     if score.state == State::Missing {

@@ -1,25 +1,31 @@
 //! Scores one exercise by its rubric, before the late policy.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use crate::criteria::{self, FindingCounts, Hand};
 use crate::scorecard::{CapScore, CheckScore, CriterionScore, ExerciseScore, Score, State};
-use crate::{checks, count, penalties, requirements, stand_in, trust};
+use crate::{checks, completion, count, penalties, requirements, stand_in, trust};
 use moulinette_model::exact::Exact;
 use moulinette_model::ids::CheckId;
 use moulinette_model::points::{Points, Weight};
 use moulinette_model::result::ExerciseResult;
 use moulinette_model::rubric::{Criterion, Rubric};
+use moulinette_model::rules::CourseRules;
 use moulinette_model::run_results::RunResults;
 use moulinette_model::verdict::Verdict;
 
 /// Applies the rubric to the run results: sums the points of the criteria, caps them if a critical
 /// check did not pass, and then subtracts the penalties.
 ///
-/// If a check was inconclusive, the score also has an upper bound, in which that check passes.
+/// If a check was inconclusive, or waits for a missing completion, the score also has an upper
+/// bound, in which that check passes.
 ///
 /// `hand` has the points that an instructor gave by hand, or is `None` while they are awaited.
-pub(crate) fn score(result: &ExerciseResult<'_>, hand: Hand<'_>) -> ExerciseScore {
+pub(crate) fn score(
+    result: &ExerciseResult<'_>,
+    rules: &CourseRules,
+    hand: Hand<'_>,
+) -> ExerciseScore {
     let rubric = result.rubric;
     let state = state(&result.results);
 
@@ -29,7 +35,8 @@ pub(crate) fn score(result: &ExerciseResult<'_>, hand: Hand<'_>) -> ExerciseScor
     // to the test that costs the fewest points.
     stand_in::move_to_cheapest(result, hand, &mut checks);
     // The rubric can void a check, which then does not count at all.
-    let voided = checks::remove_voided(&mut checks, rubric.voided());
+    let mut voided = checks::remove_voided(&mut checks, rubric.voided());
+    voided.retain(|voided| !result.exercise.is_completion_check(&voided.check.id));
     let verdicts: BTreeMap<CheckId, Verdict> = checks
         .iter()
         .map(|check| (check.id.clone(), check.verdict))
@@ -67,13 +74,22 @@ pub(crate) fn score(result: &ExerciseResult<'_>, hand: Hand<'_>) -> ExerciseScor
 
     // The percentage before rounding. `less` subtracts, and stops at zero.
     let exact = capped.less(&lost);
-    let provisional = checks
-        .iter()
-        .any(|check| check.verdict == Verdict::Inconclusive);
 
-    // The upper bound of a provisional percentage, in which every inconclusive check passes.
+    let missing_completion = completion::find_missing(result);
+    let mut undecided = BTreeSet::new();
+    if missing_completion.is_some() && !rules.requires_completions {
+        undecided = completion::list_waiting_checks(result);
+    }
+    for check in &checks {
+        if check.verdict == Verdict::Inconclusive {
+            undecided.insert(check.id.clone());
+        }
+    }
+
+    // The upper bound of a provisional percentage, in which every undecided check passes.
+    let provisional = checks.iter().any(|check| undecided.contains(&check.id));
     let exact_at_most = if provisional {
-        Some(best_case(rubric, hand, verdict_of, &counts).less(&lost))
+        Some(best_case(rubric, hand, verdict_of, &undecided, &counts).less(&lost))
     } else {
         None
     };
@@ -100,6 +116,7 @@ pub(crate) fn score(result: &ExerciseResult<'_>, hand: Hand<'_>) -> ExerciseScor
         cap,
         weight: Weight::ONE,
         provisional,
+        missing_completion,
         criteria,
         // The points, grouped by how far the verdicts of their checks can be trusted.
         trust: Some(trust::sum_by_level(
@@ -218,16 +235,20 @@ fn describe_criterion(
     }
 }
 
-/// Returns the points before penalties if every inconclusive check passed.
+/// Returns the points before penalties if all `undecided` checks passed.
 fn best_case(
     rubric: &Rubric,
     hand: Hand<'_>,
     verdict_of: impl Fn(&CheckId) -> Verdict,
+    undecided: &BTreeSet<CheckId>,
     findings: &FindingCounts,
 ) -> Exact {
-    let best_verdict_of = |id: &CheckId| match verdict_of(id) {
-        Verdict::Inconclusive => Verdict::Passed,
-        verdict => verdict,
+    let best_verdict_of = |id: &CheckId| {
+        if undecided.contains(id) {
+            Verdict::Passed
+        } else {
+            verdict_of(id)
+        }
     };
     criteria::points_before_penalties(rubric, hand, best_verdict_of, findings)
 }

@@ -2,6 +2,8 @@
 //!
 //! A gate fails only if it would fail however the inconclusive checks turn out. It is met only if
 //! it would be met however they turn out. Otherwise it is undecided.
+//!
+//! A missing completion leaves no gate undecided, so that deleting a stub gains nothing.
 
 use crate::scorecard::{ExerciseScore, Scorecard, State};
 use moulinette_model::gate::{Gate, GateCause, GateOutcome, GateResult};
@@ -19,12 +21,9 @@ struct Part<'a> {
 
 /// Requires the mark to reach `threshold`, a percentage.
 pub fn fail_under(card: &Scorecard, threshold: f64) -> GateResult {
+    let at_most = card.mark_at_most.filter(|_| card.has_inconclusive_check());
     let outcome = match card.mark {
-        Some(mark) => reaches(
-            mark,
-            card.mark_at_most,
-            card.scale.gate_threshold(threshold),
-        ),
+        Some(mark) => reaches(mark, at_most, card.scale.gate_threshold(threshold)),
         None => GateOutcome::Undecided,
     };
     GateResult {

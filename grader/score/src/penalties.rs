@@ -34,7 +34,17 @@ pub(crate) fn list_findings(results: &RunResults, prices: &Penalties) -> Vec<Fin
     if !asks_for_docs {
         findings.retain(|finding| finding.kind != FindingKind::MissingDocs);
     }
+    if prices.docs_of_functions_only {
+        findings.retain(|it| it.kind != FindingKind::MissingDocs || is_about_function(it));
+    }
     findings
+}
+
+/// Returns whether a finding of missing documentation is about a function. The compiler names the
+/// kind of item only in its message, as in `missing documentation for a method`.
+fn is_about_function(finding: &Finding) -> bool {
+    let problem = finding.message.text.split(':').next().unwrap_or_default();
+    problem.ends_with(" function") || problem.ends_with(" method")
 }
 
 /// Removes from `findings` each compiler warning for which a lint among `checks` has a finding at

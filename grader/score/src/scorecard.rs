@@ -67,7 +67,7 @@ pub struct Scorecard {
     /// Whether `mark` reaches the pass mark. If only `mark_at_most` reaches the pass mark, the
     /// outcome is still open.
     pub passed: bool,
-    /// Whether a check was inconclusive. The mark is then a range, and is not final.
+    /// Whether a check was inconclusive or a completion is missing, so that the mark is a range.
     pub provisional: bool,
     /// Whether an exercise is in state `unfinished`. Such a scorecard is not a final result.
     pub incomplete: bool,
@@ -179,6 +179,9 @@ pub struct ExerciseScore {
     pub weight: Weight,
     /// Whether some check could not be decided.
     pub provisional: bool,
+    /// The declarations that the submission must add to those of the course text, if it lacks them.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub missing_completion: Option<MissingCompletion>,
     /// The criteria, in the rubric's order.
     pub criteria: Vec<CriterionScore>,
     /// The points, split by whether their checks are decided inside or outside the submission's
@@ -219,6 +222,18 @@ pub struct ExerciseScore {
     pub(crate) network: Network,
     /// Digests of what this mark depends on.
     pub digests: ExerciseDigests,
+}
+
+/// Declarations that the course text and the submission lack, and that checks need.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct MissingCompletion {
+    /// What the declarations must do, in Markdown.
+    pub text: String,
+    /// The `text` in other languages, where it differs.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub text_translations: Translations,
+    /// The declarations, as code blocks of Markdown.
+    pub declarations: String,
 }
 
 /// The cap on an exercise whose critical checks did not all pass.
@@ -494,6 +509,12 @@ impl ConceptScore {
 }
 
 impl Scorecard {
+    /// Returns whether a check that counts was inconclusive.
+    pub fn has_inconclusive_check(&self) -> bool {
+        let mut checks = self.exercises.iter().flat_map(|exercise| &exercise.checks);
+        checks.any(|check| check.verdict == Verdict::Inconclusive)
+    }
+
     /// Returns whether the range of a provisional mark contains both passing and failing marks.
     pub fn is_pass_undecided(&self) -> bool {
         !self.passed && self.mark_at_most.is_some_and(|mark| mark >= self.pass_mark)
@@ -520,6 +541,11 @@ impl Scorecard {
 }
 
 impl ExerciseScore {
+    /// Returns whether the mark is provisional, and the submission lacks a completion.
+    pub fn awaits_completion(&self) -> bool {
+        self.provisional && self.missing_completion.is_some()
+    }
+
     /// Sets the percentage and its upper bound, both exact and rounded.
     pub fn set_percentage(&mut self, exact: Exact, at_most: Option<Exact>) {
         self.percentage = exact.round();

@@ -62,6 +62,7 @@ fn penalties() -> Penalties {
     };
     Penalties {
         warning: price(0.5, 3.0),
+        docs_of_functions_only: false,
         missing_docs: price(0.5, 5.0),
         policy: price(5.0, 20.0),
     }
@@ -95,6 +96,8 @@ pub fn subject(id: &str, criteria: Vec<Criterion>) -> Subject {
         folder: None,
         crates: Vec::new(),
         network: Network::None,
+        network_optional: false,
+        completion: None,
         generated: false,
         may_publish: Vec::new(),
         accepted_warnings: Default::default(),

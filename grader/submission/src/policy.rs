@@ -10,7 +10,7 @@ use super::cfg::Cfg;
 use super::sources::{Sources, note};
 use super::student_manifest::{self, StudentManifest};
 use super::targets::Targets;
-use super::tokens::{Tokens, with_lexer};
+use super::tokens::{Tokens, has_any_word, with_lexer};
 use moulinette_model::exercise::{Exercise, Module};
 use moulinette_model::locale::msg;
 use moulinette_model::verdict::Finding;
@@ -62,6 +62,12 @@ impl Admitted {
     /// Returns the notes collected before the build.
     pub fn findings(&self) -> &[Finding] {
         &self.sources.findings
+    }
+
+    /// Returns whether any source file names a type of socket.
+    pub fn names_sockets(&self) -> bool {
+        let mut texts = self.sources.files.values();
+        texts.any(|text| has_any_word(text, rules::SOCKETS))
     }
 
     /// Returns the policy violations in the files that the compiler has read, whose paths are

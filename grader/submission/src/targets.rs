@@ -40,7 +40,7 @@ impl Targets {
             }
         }
 
-        let library = find_library(sources, manifest, exercise);
+        let library = first_loaded(library_candidates(manifest, exercise), sources);
         let mut targets = Self {
             entry: library.clone(),
             library,
@@ -121,25 +121,6 @@ fn find_program(
     first_loaded(candidates, sources)
 }
 
-/// Returns the root file of the submission's library, if the submission has a library.
-fn find_library(
-    sources: &Sources,
-    manifest: &StudentManifest,
-    exercise: &Exercise,
-) -> Option<String> {
-    // If the exercise's root file is `src/crdt.rs`, a student may make that file a module and
-    // re-export it from a `src/lib.rs`. `src/lib.rs` is then the root, as it is for cargo.
-    let entry_module = Path::new(&exercise.entry).file_stem()?.display();
-    let default_text = sources.files.get(DEFAULT_LIBRARY);
-    let is_reexported =
-        default_text.is_some_and(|text| text.contains(&format!("{entry_module}::")));
-    if is_reexported && entry_program(exercise).is_none() && manifest.library_path().is_none() {
-        return Some(DEFAULT_LIBRARY.to_owned());
-    }
-
-    first_loaded(library_candidates(manifest, exercise), sources)
-}
-
 /// Returns the paths at which a submission's library may have its root file, in order of
 /// preference.
 fn library_candidates(manifest: &StudentManifest, exercise: &Exercise) -> Vec<String> {
@@ -148,7 +129,7 @@ fn library_candidates(manifest: &StudentManifest, exercise: &Exercise) -> Vec<St
     let is_required = entry_program(exercise).is_none();
     if is_required {
         let entry = exercise.entry.as_str();
-        candidates.extend([entry, DEFAULT_LIBRARY, loose(entry), "lib.rs"].map(str::to_owned));
+        candidates.extend([DEFAULT_LIBRARY, entry, "lib.rs", loose(entry)].map(str::to_owned));
     } else if manifest.discovers_library() {
         candidates.push(DEFAULT_LIBRARY.to_owned());
     }
@@ -248,11 +229,11 @@ mod tests {
     }
 
     #[test]
-    fn library_is_the_manifest_path_then_the_entry_file_then_lib_rs() {
+    fn library_is_the_manifest_path_then_lib_rs() {
         for (manifest, lib, other, expected) in [
             ("[lib]\npath = './code/a.rs'", "", "code/a.rs", "code/a.rs"),
             ("[lib]\npath = 'src/crdt.rs'", "", "src/b.rs", "src/lib.rs"),
-            ("", "", "src/crdt.rs", "src/crdt.rs"),
+            ("", "pub mod crdt;", "src/crdt.rs", "src/lib.rs"),
             ("", "pub use crdt::*;", "src/crdt.rs", "src/lib.rs"),
         ] {
             let targets = find("src/crdt.rs", manifest, &[("src/lib.rs", lib), (other, "")]);

@@ -11,6 +11,10 @@ pub(super) enum Line<'a> {
     Requirements(&'a [Requirement]),
     /// `{{points}}`, with the title of the row that states the cap.
     Points(String),
+    /// `{{invariants}}`.
+    Invariants,
+    /// `{{completion}}`.
+    Completion,
     /// An unknown placeholder, or an invalid range of requirements.
     Invalid,
 }
@@ -28,6 +32,8 @@ impl<'a> Line<'a> {
 
         let words: Vec<&str> = placeholder.split_whitespace().collect();
         match words.as_slice() {
+            ["invariants"] => Self::Invariants,
+            ["completion"] => Self::Completion,
             ["points"] => Self::Points(tr!("cap-row")),
             ["points", title @ ..] => Self::Points(title.join(" ")),
             ["requirements"] => Self::Requirements(all),

@@ -23,8 +23,9 @@ pub fn validate(source: &str, requirements: &[Requirement]) -> Vec<String> {
         match Line::parse(line, requirements) {
             Line::Requirements(selected) => shown.extend(selected.iter().map(placeholder_of)),
             Line::Points(_) => shown.push(POINTS.to_owned()),
+            Line::Invariants | Line::Completion => {}
             Line::Invalid => problems.push(format!(
-                "line {number}: invalid placeholder `{line}`; use `points`, `requirements` or `requirements R1-R3` with IDs from exercise.toml"
+                "line {number}: invalid placeholder `{line}`; use `points`, `invariants`, `completion`, `requirements` or `requirements R1-R3` with IDs from exercise.toml"
             )),
             // Words such as `R3` are not taken for requirement IDs in a code block, or if the
             // exercise has no requirements.

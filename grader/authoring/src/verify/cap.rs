@@ -21,10 +21,21 @@ use moulinette_submission::load::Sources;
 /// that an exercise with invariants must declare.
 const MIN_HARMLESS: usize = 3;
 
-/// Returns the problems that show without running anything: unknown core operations, and too few
-/// `mutants` with `harmless = true`.
+/// Returns the problems that show without running anything: unknown core operations, invariants
+/// that need an extension, and too few `mutants` with `harmless = true`.
 pub(super) fn problems(course: &Course, package: &Package, mutants: &[Mutant]) -> Vec<Problem> {
     let mut problems = check_core_names(course, package);
+
+    for check in &package.checks {
+        let is_extension = package.exercise.has_extension_among(&check.requirements);
+        if is_extension && let Some(invariant) = check.invariants.first() {
+            let message = format!(
+                "`{}` tests an extension, and a missing extension must not cap; remove the check from `{invariant}`",
+                check.id
+            );
+            problems.push(Problem::new(settings_path(package), message));
+        }
+    }
 
     let has_invariants = !package.invariant_checks().is_empty();
     let harmless = mutants.iter().filter(|mutant| mutant.declared.harmless);

@@ -71,6 +71,7 @@ pub(super) fn problems(course: &Course, package: &Package) -> Vec<Problem> {
     }
 
     problems.extend(check_requirements(package));
+    problems.extend(check_completion(package));
 
     // Every public item of the reference must be used by a check. An exercise with cases is exempt,
     // because cases reach the public items through `main`.
@@ -172,6 +173,21 @@ fn check_requirements(package: &Package) -> Vec<Problem> {
         problems.push(Problem::new(format!("{folder}/exercise.toml"), message));
     }
     problems
+}
+
+/// Returns a problem if the check of the exercise's completion does not run by default.
+fn check_completion(package: &Package) -> Option<Problem> {
+    let exercise = &package.exercise;
+    let id = &exercise.completion.as_ref()?.check;
+    let fault = match package.checks.iter().find(|check| check.id == *id) {
+        None => "is not a check",
+        Some(check) if exercise.has_extension_among(&check.requirements) => "names an extension",
+        Some(_) => return None,
+    };
+
+    let path = format!("exercises/{}/exercise.toml", exercise.id);
+    let message = format!("`{id}` {fault}; set `completion.check` to a test that always runs");
+    Some(Problem::new(path, message))
 }
 
 /// Checks that every public item of the reference is used by a public check, the driver or a

@@ -30,6 +30,8 @@ const MISMATCH: &str = "does not match expected.toml";
 pub struct Expected {
     /// A description of the sample.
     about: String,
+    /// With `false`, the checks of extensions are not run on the sample.
+    pub extensions: Option<bool>,
     /// Whether the sample must pass every check of the exercise's invariants, or must not. `None`
     /// allows both.
     keeps_invariants: Option<bool>,
@@ -50,7 +52,7 @@ pub(super) enum InvalidExpected {
     Missing,
     #[error(transparent)]
     Syntax(#[from] toml::de::Error),
-    #[error("`{name}` is not a check of {exercise}")]
+    #[error("`{name}` is not a check of {exercise} that runs on this sample")]
     UnknownCheck { name: String, exercise: ExerciseId },
     #[error(
         "has `keeps_invariants = true`, but the sample does not pass `{0}`, which tests an invariant; make that check accept harmless work, or correct the key"
@@ -63,13 +65,16 @@ pub(super) enum InvalidExpected {
 }
 
 impl Expected {
-    /// Returns the expected verdict of every check of the exercise. Fails if expected.toml lists an
-    /// unknown check.
+    /// Returns the expected verdict of every check that runs on the sample. Fails if expected.toml
+    /// lists another check.
     fn verdict_of_each_check(&self, package: &Package) -> Result<Verdicts, InvalidExpected> {
         let default = self.verdicts.get("default").unwrap_or(&Verdict::Passed);
         let mut all = Verdicts::new();
         for check in &package.checks {
-            all.insert(check.id.clone(), *default);
+            let is_extension = package.exercise.has_extension_among(&check.requirements);
+            if !is_extension || self.extensions != Some(false) {
+                all.insert(check.id.clone(), *default);
+            }
         }
 
         for (name, verdict) in &self.verdicts {
@@ -97,7 +102,7 @@ impl Expected {
         wanted: &Verdicts,
     ) -> Result<(), InvalidExpected> {
         let mut checks = package.invariant_checks().into_iter();
-        let violation = checks.find(|id| !wanted[id].earns());
+        let violation = checks.find(|id| wanted.get(id).is_some_and(|verdict| !verdict.earns()));
 
         match (self.keeps_invariants, violation) {
             (Some(true), Some(id)) => Err(InvalidExpected::InvariantViolated(id)),
@@ -248,11 +253,17 @@ fn choose_scope(expected: &Expected, wanted: &Verdicts) -> Scope {
         .any(|name| name.starts_with("budget/"));
     let passes_all = wanted.values().all(|verdict| *verdict == Verdict::Passed);
 
-    if lists_budget || passes_all {
+    let scope = if lists_budget || passes_all {
         Scope::All
     } else {
         Scope::Unmeasured
+    };
+    if expected.extensions != Some(false) {
+        return scope;
     }
+
+    let selected = wanted.keys().filter(|id| scope.contains(id));
+    Scope::Only(selected.cloned().collect())
 }
 
 /// Returns one warning if any samples of the exercise still have the key `points`.

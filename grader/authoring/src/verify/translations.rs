@@ -99,6 +99,9 @@ fn check_settings(package: &Package, rules: &CourseRules) -> Vec<Problem> {
             checker.check(&requirement.id, "hint", hint);
         }
     }
+    if let Some(completion) = &exercise.completion {
+        checker.check("completion", "text", &completion.text);
+    }
     for invariant in &exercise.invariants {
         checker.check(&invariant.id, "text", &invariant.text);
     }

@@ -22,6 +22,9 @@ pub(super) fn of_class(state: &ClassState) -> Values {
     );
     values.insert("compiler".to_owned(), settings.toolchain.clone());
     values.insert("version of moulinette".to_owned(), settings.grader.clone());
+    if state.requires_completions {
+        values.insert("completions".to_owned(), "required".to_owned());
+    }
     if let Some(name) = &state.assignment {
         values.insert("assignment".to_owned(), name.clone());
     }

@@ -218,6 +218,7 @@ impl<'a> Scorer<'a> {
             }
         }
         rules.late.free_days = free_days;
+        rules.requires_completions = self.class.state.requires_completions;
         rules
     }
 

@@ -35,6 +35,7 @@ impl Update {
         let is_new_class = self.saved.is_none();
         if is_new_class {
             merged.language = first.state.language;
+            merged.requires_completions = first.state.requires_completions;
             merged.removed = first.state.removed.clone();
         }
 

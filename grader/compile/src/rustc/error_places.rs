@@ -17,7 +17,7 @@ impl Builder<'_> {
     /// places of the errors. Nothing else is checked if the library has errors.
     pub(crate) fn locate_errors(&self, admitted: &Admitted) -> Result<Places, BuildError> {
         let root = self.directory.join(CRATE);
-        write_sources(&root, admitted.sources(), admitted.exercise())?;
+        write_sources(&root, admitted.sources(), admitted)?;
 
         let mut crates = Crates::default();
         let mut places = Vec::new();

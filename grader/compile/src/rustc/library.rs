@@ -76,7 +76,7 @@ impl Builder<'_> {
 
         // A folder of its own, so that submitted paths cannot collide with the grader's.
         let root = self.directory.join("crate");
-        write_sources(&root, admitted.sources(), admitted.exercise())?;
+        write_sources(&root, admitted.sources(), admitted)?;
 
         // A unit is one crate to compile: the library or a program. `crates` collects their output,
         // so that the programs can import the library.
@@ -341,7 +341,7 @@ impl Builder<'_> {
                 files,
                 ..admitted.sources().clone()
             };
-            write_sources(unit.root, &sources, admitted.exercise())?;
+            write_sources(unit.root, &sources, admitted)?;
             let job = builder.unit_job(admitted, unit, &Crates::default());
             let (outcome, _) = self.run_lowering_lints(job, &sources, &self.output(unit))?;
             Ok(outcome.termination.success().then_some(()))

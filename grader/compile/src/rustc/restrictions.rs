@@ -10,6 +10,7 @@ use crate::diagnostics::{self, Message};
 use moulinette_model::exercise::{Exercise, Module};
 use moulinette_model::locale::msg;
 use moulinette_model::verdict::Finding;
+use moulinette_submission::policy::Admitted;
 use moulinette_submission::policy::rules;
 use moulinette_submission::rewrite;
 use moulinette_submission::sources::{Sources, normalize};
@@ -26,8 +27,9 @@ const MAX_REFUSALS: usize = 20;
 pub(super) fn write_sources(
     root: &Path,
     sources: &Sources,
-    exercise: &Exercise,
+    admitted: &Admitted,
 ) -> Result<(), BuildError> {
+    let exercise = admitted.exercise();
     let restrict = if exercise.may_use(Module::Unsafe) {
         str::to_owned
     } else {
@@ -35,8 +37,16 @@ pub(super) fn write_sources(
     };
 
     for (path, text) in &sources.files {
-        let neutralized = rewrite::neutralize_attributes(text);
-        write(&root.join(path), restrict(&neutralized))?;
+        let mut text = rewrite::neutralize_attributes(text);
+
+        // The checks expect the items of `exercise.entry` at the crate root. A student's own root
+        // may declare that file as a module.
+        let is_own_root =
+            admitted.targets().entry.as_ref() == Some(path) && *path != exercise.entry;
+        if is_own_root && let Some(module) = Path::new(&exercise.entry).file_stem() {
+            text = rewrite::export_module(&text, &module.to_string_lossy());
+        }
+        write(&root.join(path), restrict(&text))?;
     }
     for (path, bytes) in &sources.assets {
         // `include!` and `#[path]` can turn any text file into code.

@@ -85,7 +85,7 @@ impl Builder<'_> {
             files: merged.submitted.clone(),
             ..admitted.sources().clone()
         };
-        write_sources(root, &submitted, admitted.exercise())?;
+        write_sources(root, &submitted, admitted)?;
         let mut data_files = self.course_data(admitted, &submitted, subject.is_secret);
         for (path, text) in &merge.tests.included {
             data_files.insert(path, text.as_bytes());

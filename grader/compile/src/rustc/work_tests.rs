@@ -156,7 +156,7 @@ impl Builder<'_> {
             files: merged.submitted.clone(),
             ..admitted.sources().clone()
         };
-        write_sources(root, &submitted, admitted.exercise())?;
+        write_sources(root, &submitted, admitted)?;
 
         for (path, bytes) in self.course_data(admitted, &submitted, is_secret) {
             if !self.suite.work_files.contains(path) {

@@ -87,7 +87,11 @@ impl Package {
     /// requirements, and may keep its starter and its reference as they are.
     pub fn is_specified(&self) -> bool {
         let mut checks = self.checks.iter();
-        checks.all(|check| !check.requirements.is_empty() || check.id.kind() == CheckKind::Lint)
+        checks.all(|check| {
+            let needs_no_requirement =
+                check.id.kind() == CheckKind::Lint || self.exercise.is_completion_check(&check.id);
+            needs_no_requirement || !check.requirements.is_empty()
+        })
     }
 
     /// Returns the exercise's lints, without those whose check was removed from the package.
@@ -262,19 +266,12 @@ impl Package {
 
     /// Removes every check that names an extension requirement, and rescales the rubric.
     ///
-    /// An extension is a requirement that needs API which the course text lacks. Fails if no points
-    /// would remain.
-    pub(super) fn drop_extensions(&mut self, course: &Course) -> Result<(), Invalid> {
-        let mut extensions = BTreeSet::new();
-        for requirement in &self.exercise.requirements {
-            if requirement.extension {
-                extensions.insert(requirement.id.clone());
-            }
-        }
-
+    /// An extension is a requirement that goes beyond the course text. Fails if no points would
+    /// remain.
+    pub fn drop_extensions(&mut self, course: &Course) -> Result<(), Invalid> {
         let mut dropped = Vec::new();
         for check in &self.checks {
-            if check.requirements.iter().any(|id| extensions.contains(id)) {
+            if self.exercise.has_extension_among(&check.requirements) {
                 dropped.push(check.id.clone());
             }
         }
@@ -285,8 +282,8 @@ impl Package {
         let Some(rescaled) = self.rubric.without(&dropped) else {
             return Err(Invalid(vec![Diagnostic::about(
                 course.label(&format!("exercises/{}/exercise.toml", self.exercise.id)),
-                "no points remain with `extensions = false`",
-                "remove `extension = true` from a requirement, or leave the exercise out",
+                "no points remain without the extensions",
+                "remove `extension = true` from a requirement, or set `extensions = true`",
             )]));
         };
         self.rubric = rescaled;

@@ -56,8 +56,9 @@ pub struct CourseFile {
     critical_cap: Option<Points>,
     /// The IANA time zone of dates and late days. Without it, a late day is 24 hours.
     time_zone: Option<String>,
-    /// Whether extension requirements are graded. Defaults to true.
-    extensions: Option<bool>,
+    /// Whether extension requirements are graded. Defaults to false.
+    #[serde(default)]
+    extensions: bool,
     /// The attempt that counts when a student has several. Defaults to `latest`.
     #[serde(default)]
     attempts: AttemptRule,
@@ -201,7 +202,8 @@ fn to_rules(
         assignments,
         lacks_time_zone: zone.is_none(),
         time_zone: zone.unwrap_or(TimeZone::UTC),
-        extensions: file.extensions.unwrap_or(true),
+        extensions: file.extensions,
+        requires_completions: false,
         attempts: file.attempts,
         term: file.term,
         hidden_results: file.hidden_results,

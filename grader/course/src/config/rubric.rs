@@ -14,7 +14,7 @@ use moulinette_model::check::CheckInfo;
 use moulinette_model::exact::Exact;
 use moulinette_model::ids::{CheckId, CheckKind, CriterionId, ExerciseId};
 use moulinette_model::language::{Language, Text};
-use moulinette_model::points::{Points, Weight};
+use moulinette_model::points::Points;
 use moulinette_model::rubric::{
     Criterion, Critical, Penalties, Penalty, PreparedDeduction, Rubric, RubricError, Rule,
     Visibility,
@@ -25,7 +25,7 @@ mod selectors;
 
 pub use selectors::left_to_star;
 pub(crate) use selectors::selects;
-use selectors::{Known, assign_checks, assign_weights, validate_selectors};
+use selectors::{CheckWeight, Known, assign_checks, assign_weights, validate_selectors};
 
 /// The advice that is shown when a rubric names a test that exercise.toml skips.
 pub(crate) const SKIPPED_REMEDY: &str = "`[tests.skip]` leaves that test out; remove it here";
@@ -58,6 +58,7 @@ pub struct RubricFile {
 struct PenaltyOverrides {
     warning: Option<Penalty>,
     missing_docs: Option<Penalty>,
+    docs_of_functions_only: Option<bool>,
     policy: Option<Penalty>,
 }
 
@@ -89,9 +90,10 @@ struct CriterionTable {
     /// The points that each finding costs, down to 0. Only for a criterion of lints.
     #[schemars(extend("minimum" = 0.01))]
     per_finding: Option<Points>,
-    /// Weights by selector. Other checks weigh 1.
+    /// Weights by selector. Other checks weigh 1. A check of weight 0 runs, but does not count.
     #[serde(default)]
-    weights: BTreeMap<String, Weight>,
+    #[schemars(with = "BTreeMap<String, f64>")]
+    weights: BTreeMap<String, CheckWeight>,
     /// The most that the criterion can earn, if less than `points`.
     #[schemars(extend("minimum" = 0.01))]
     cap: Option<Points>,
@@ -113,6 +115,9 @@ impl PenaltyOverrides {
         Penalties {
             warning: self.warning.unwrap_or(defaults.warning),
             missing_docs: self.missing_docs.unwrap_or(defaults.missing_docs),
+            docs_of_functions_only: self
+                .docs_of_functions_only
+                .unwrap_or(defaults.docs_of_functions_only),
             policy: self.policy.unwrap_or(defaults.policy),
         }
     }
@@ -164,7 +169,8 @@ pub(crate) fn rubric_with_skipped(
             }
         }
 
-        let criteria = build_criteria(file.criterion, known, &file.void, source);
+        let mut voided = file.void;
+        let criteria = build_criteria(file.criterion, known, &mut voided, source);
         // The rubric's own penalties and cap override the defaults of the course.
         let penalties = file.penalties.apply(&rules.penalties);
         let critical = Critical {
@@ -173,9 +179,9 @@ pub(crate) fn rubric_with_skipped(
         };
         source.require_range("critical_cap", critical.cap, Points::ZERO..=Points::FULL);
 
-        // Combine the parts into a rubric, then take out the checks that the table `[void]` lists.
+        // Combine the parts into a rubric, then take out the checks that do not count.
         let rubric = assemble(file.exercise, criteria, penalties, source)?;
-        void_checks(rubric.with_critical(critical), file.void, known, source)
+        void_checks(rubric.with_critical(critical), voided, known, source)
     })
 }
 
@@ -246,11 +252,12 @@ fn validate_prepared_deductions(index: usize, table: &CriterionTable, source: &m
 /// selects and their weights.
 ///
 /// `known` lists the exercise's checks. The `voided` checks count for nobody, so they need no
-/// criterion. Mistakes are reported to `source`, the file being validated.
+/// criterion. The checks of weight 0 are added to `voided`. Mistakes are reported to `source`, the
+/// file being validated.
 fn build_criteria(
     tables: Vec<CriterionTable>,
     known: Known<'_>,
-    voided: &BTreeMap<CheckId, Text>,
+    voided: &mut BTreeMap<CheckId, Text>,
     source: &mut Source<'_>,
 ) -> Vec<Criterion> {
     let checks_by_criterion = assign_checks(&tables, known, voided, source);
@@ -263,7 +270,7 @@ fn build_criteria(
         // Validate `per_finding`, the points that each finding of a lint costs.
         validate_per_finding(index, &table, members, source);
         criteria.push(Criterion {
-            checks: assign_weights(index, &table, members, known, source),
+            checks: assign_weights(index, &table, members, known, voided, source),
             id: table.id,
             title: table.title,
             points: table.points,

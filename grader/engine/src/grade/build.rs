@@ -11,6 +11,7 @@ use moulinette_compile::context::Context;
 use moulinette_compile::incremental::Incremental;
 use moulinette_compile::programs::{self, Built, Programs};
 use moulinette_course::catalog::Package;
+use moulinette_host::isolation;
 use moulinette_host::scheduler::{Queue, Stage};
 use moulinette_model::run_results::RunResults;
 use moulinette_model::scope::Scope;
@@ -109,7 +110,12 @@ impl<'a> BuildStage<'a> {
             Admission::Refused(findings) => return Err(RunResults::Refused { findings }),
         };
 
-        match self.grader.unsupported(self.package) {
+        // Where the network is optional, only work with sockets needs a host that has the network.
+        let sandbox = &self.grader.env.sandbox;
+        let missing_network = isolation::missing_network(sandbox, self.package.exercise.network)
+            .filter(|_| admitted.names_sockets());
+
+        match self.grader.unsupported(self.package).or(missing_network) {
             Some(reason) => Err(RunResults::Unfinished { reason }),
             None => Ok(admitted),
         }

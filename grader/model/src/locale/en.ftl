@@ -44,6 +44,9 @@ without-hidden = without the withheld checks
 withheld = The results of hidden checks and secret tests are withheld until { $time }. This mark rescales the other checks to the maximum, and is not final.
 withheld-watch = hidden checks are left out until their due date
 provisional-notice = Provisional: the lower mark counts inconclusive checks as failed, the upper as passed; grade again to settle them
+completion-missing = add these declarations, which the course text lacks
+completion-notice = Provisional: { $exercise } lacks declarations that its checks need; the lower mark counts those checks as failed, the upper as passed; add the declarations and grade again
+weight-zero = the rubric gives this check weight 0
 hand-marked = Marked by hand: { $exercise } { $title }: { $points }
 hand-awaited = To be marked by hand: { $exercise } { $title } ({ $points })
 hand-comment = { $place }: { $text }
@@ -413,6 +416,7 @@ statement-requirements = Requirements
 statement-by-hand = marked by hand
 cap-row = Maximum unless all critical checks pass
 cap-invariants = The mark is capped at { $cap } if one of these invariants is broken:
+uncapped-invariants = These invariants must hold, but do not cap the mark:
 cap-core = Their checks need only the core operations, which must be there and make progress: { $operations }.
 requirements =
     { $count ->

@@ -48,6 +48,9 @@ without-hidden = sans les vérifications masquées
 withheld = Les résultats des vérifications cachées et des tests secrets sont masqués jusqu'au { $time }. Cette note ramène les autres vérifications au maximum, et n'est pas définitive.
 withheld-watch = les vérifications cachées sont omises jusqu'à leur date limite
 provisional-notice = Note provisoire : la borne basse compte les vérifications indécises comme échouées, la borne haute comme réussies ; relancez la correction pour trancher
+completion-missing = ajoutez ces déclarations, qui manquent au texte du cours
+completion-notice = Note provisoire : il manque à { $exercise } des déclarations dont ses vérifications ont besoin ; la borne basse compte ces vérifications comme échouées, la borne haute comme réussies ; ajoutez les déclarations et relancez la correction
+weight-zero = le barème donne à cette vérification le poids 0
 hand-marked = Corrigé à la main : { $exercise } { $title } : { $points }
 hand-awaited = À corriger à la main : { $exercise } { $title } ({ $points })
 hand-comment = { $place } : { $text }
@@ -421,6 +424,7 @@ statement-requirements = Exigences
 statement-by-hand = corrigé à la main
 cap-row = Note maximale si une vérification critique ne passe pas
 cap-invariants = La note est plafonnée à { $cap } si l'un de ces invariants est violé :
+uncapped-invariants = Ces invariants doivent tenir, mais ne plafonnent pas la note :
 cap-core = Leurs vérifications n'exigent que les opérations de base, qui doivent exister et progresser : { $operations }.
 requirements =
     { $count ->

@@ -30,10 +30,13 @@ const MAX_LINT_FINDINGS: usize = 3;
 /// The file name of a crate's manifest.
 const MANIFEST: &str = "Cargo.toml";
 
-/// Returns a heading that names the first thing to fix in `exercise`: the first compiler error, or
-/// else the first of `failures`, or else the penalties. A failure is a group of checks with the
-/// same cause.
+/// Returns a heading that names the first thing to fix in `exercise`: a missing completion, or
+/// else the first compiler error, or else the first of `failures`, or else the penalties. A failure
+/// is a group of checks with the same cause.
 pub(crate) fn heading(exercise: &ExerciseScore, failures: &[Failure<'_>]) -> String {
+    if exercise.missing_completion.is_some() {
+        return tr!("completion-missing");
+    }
     if let Some(error) = exercise.errors.first() {
         let label = tr!("state-build-failed");
         return tr!("labelled", label = label, text = error.message);
@@ -69,6 +72,11 @@ pub(crate) fn write_first_fix(
     exercise: &ExerciseScore,
     failures: &[Failure<'_>],
 ) {
+    if let Some(missing) = &exercise.missing_completion {
+        crate::completion::write(page, missing);
+        return;
+    }
+
     // If the work seems to be in a file that was not graded, such as `src/lib (1).rs`, say so
     // first. The errors and failures may then come from grading the wrong file.
     let has_problems = !exercise.errors.is_empty() || !failures.is_empty();

@@ -112,6 +112,7 @@ fn rubric(exercise: &str) -> Rubric {
     };
     let penalties = Penalties {
         warning: price(0.5, 1.0),
+        docs_of_functions_only: false,
         missing_docs: price(0.5, 5.0),
         policy: price(5.0, 20.0),
     };
@@ -137,6 +138,8 @@ fn exercise(exercise: &str, title: &str) -> Exercise {
         folder: None,
         crates: vec!["serde".to_owned()],
         network: Network::None,
+        network_optional: false,
+        completion: None,
         generated: false,
         may_publish: Vec::new(),
         accepted_warnings: Default::default(),

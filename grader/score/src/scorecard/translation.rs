@@ -37,6 +37,9 @@ impl Scorecard {
             for invariant in &mut exercise.invariants {
                 translate(&mut invariant.text, &invariant.text_translations);
             }
+            if let Some(completion) = &mut exercise.missing_completion {
+                translate(&mut completion.text, &completion.text_translations);
+            }
             for voided in &mut exercise.voided {
                 translate(&mut voided.reason, &voided.reason_translations);
             }

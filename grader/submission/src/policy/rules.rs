@@ -79,18 +79,13 @@ pub(super) const RESTRICTED: &[Restricted] = &[
     Restricted::new(PROCESSES, "tokio::process", &[]),
     Restricted::new(FILES, "std::fs", &[]),
     Restricted::new(FILES, "tokio::fs", &[]),
-    Restricted::new(
-        NETWORK,
-        "std::net",
-        &["TcpListener", "TcpStream", "UdpSocket"],
-    ),
-    Restricted::new(
-        NETWORK,
-        "tokio::net",
-        &["TcpListener", "TcpSocket", "TcpStream", "UdpSocket"],
-    ),
+    Restricted::new(NETWORK, "std::net", SOCKETS),
+    Restricted::new(NETWORK, "tokio::net", SOCKETS),
     Restricted::new(PANIC_HOOK, "std::panic", &["set_hook", "take_hook"]),
 ];
+
+/// The types of `std::net` and `tokio::net` that open sockets.
+pub(super) const SOCKETS: &[&str] = &["TcpListener", "TcpSocket", "TcpStream", "UdpSocket"];
 
 impl Restricted {
     const fn new(rule: Rule, module: &'static str, items: &'static [&'static str]) -> Self {

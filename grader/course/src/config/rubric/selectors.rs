@@ -13,7 +13,8 @@ use crate::config::source::{Source, suggest};
 use moulinette_model::check::CheckInfo;
 use moulinette_model::ids::CheckId;
 use moulinette_model::language::Text;
-use moulinette_model::points::Weight;
+use moulinette_model::locale::{self, tr};
+use moulinette_model::points::{NumberError, Weight};
 
 /// The checks of an exercise, as far as its rubric needs to know them.
 #[derive(Clone, Copy)]
@@ -206,9 +207,26 @@ fn sort_as_listed(members: &mut [&CheckInfo], selectors: &[String]) {
     }
 }
 
+/// The weight of a check in a rubric's file. `None` stands for 0.
+#[derive(Debug, Clone, Copy, PartialEq, serde::Deserialize)]
+#[serde(try_from = "f64")]
+pub(super) struct CheckWeight(Option<Weight>);
+
+impl TryFrom<f64> for CheckWeight {
+    type Error = NumberError;
+
+    fn try_from(number: f64) -> Result<Self, NumberError> {
+        if number == 0.0 {
+            return Ok(Self(None));
+        }
+        Ok(Self(Some(Weight::new(number)?)))
+    }
+}
+
 /// Returns the weight of each of the `members`, which are the checks of the criterion `table`.
 /// `index` is the criterion's position in the file. `table.weights` maps selectors, such as a
-/// check's ID or `budget/*`, to weights. A check that no selector matches weighs 1.
+/// check's ID or `budget/*`, to weights. A check that no selector matches weighs 1. A check of
+/// weight 0 is added to `voided`, and the caller must take it out of the criterion.
 ///
 /// Reports to `source`, the file being validated, a selector that matches no member, and a member
 /// whose most specific selectors have different weights.
@@ -217,6 +235,7 @@ pub(super) fn assign_weights(
     table: &CriterionTable,
     members: &[&CheckInfo],
     known: Known<'_>,
+    voided: &mut BTreeMap<CheckId, Text>,
     source: &mut Source<'_>,
 ) -> Vec<(CheckId, Weight)> {
     let path = format!("criterion.{index}.weights");
@@ -242,8 +261,12 @@ pub(super) fn assign_weights(
             source.report(&path, message, "give it a weight by its ID");
         }
 
-        let weight = weights.pop().copied().unwrap_or_default();
-        weighted.push((check.id.clone(), weight));
+        let weight = weights.pop().map_or(Some(Weight::ONE), |weight| weight.0);
+        if weight.is_none() {
+            let reason = Text::from_fn(|language| locale::with(language, || tr!("weight-zero")));
+            voided.entry(check.id.clone()).or_insert(reason);
+        }
+        weighted.push((check.id.clone(), weight.unwrap_or_default()));
     }
     weighted
 }

@@ -1,0 +1,121 @@
+//! Finds out whether a submission lacks the declarations of its exercise's completion.
+//!
+//! Such work may follow the course text exactly, so its mark is a range. The lower bound counts the
+//! checks that could not be built as failed, as the starter's stubs would make them fail.
+
+use std::collections::BTreeSet;
+
+use crate::scorecard::MissingCompletion;
+use moulinette_model::ids::CheckId;
+use moulinette_model::result::ExerciseResult;
+use moulinette_model::run_results::RunResults;
+use moulinette_model::verdict::Verdict;
+
+/// Returns the exercise's completion, if the submission lacks it.
+pub(crate) fn find_missing(result: &ExerciseResult<'_>) -> Option<MissingCompletion> {
+    let completion = result.exercise.completion.as_ref()?;
+    let is_missing = match &result.results {
+        RunResults::Graded { checks, .. } => checks
+            .iter()
+            .any(|check| check.id == completion.check && check.verdict == Verdict::NotCompiled),
+        RunResults::BuildFailed { .. } => false,
+        RunResults::Missing | RunResults::Unfinished { .. } | RunResults::Refused { .. } => false,
+    };
+
+    is_missing.then(|| MissingCompletion {
+        text: completion.text.base().to_owned(),
+        text_translations: completion.text.translations(),
+        declarations: completion.declarations.clone(),
+    })
+}
+
+/// Returns the checks that could pass once a missing completion is added: the checks that did not
+/// compile, and the budgets that wait for other checks.
+pub(crate) fn list_waiting_checks(result: &ExerciseResult<'_>) -> BTreeSet<CheckId> {
+    let RunResults::Graded { checks, .. } = &result.results else {
+        return result.checks.iter().map(|check| check.id.clone()).collect();
+    };
+
+    let mut waiting = BTreeSet::new();
+    for check in checks {
+        if check.verdict == Verdict::NotCompiled || check.blocked.is_some() {
+            waiting.insert(check.id.clone());
+        }
+    }
+    waiting
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::scorecard::Scorecard;
+    use crate::testing::{Subject, check_id, criterion, points, session, subject};
+    use crate::{gates, score};
+    use moulinette_model::exercise::Completion;
+    use moulinette_model::gate::GateOutcome;
+    use moulinette_model::rules::CourseRules;
+
+    fn with_completion() -> Subject {
+        let criteria = vec![
+            criterion("main", 70.0, &["spec/declared", "hidden/main"]),
+            criterion("rest", 30.0, &["spec/right", "spec/wrong"]),
+        ];
+        let mut subject = subject("ex00", criteria);
+        let weightless = [(check_id("spec/declared"), "weight 0".into())];
+        subject.rubric = subject.rubric.void(weightless.into()).unwrap();
+        subject.exercise.completion = Some(Completion {
+            text: "Add a node.".into(),
+            declarations: "fn add_node();".to_owned(),
+            check: check_id("spec/declared"),
+            crates: vec!["tonic".to_owned()],
+        });
+        subject
+    }
+
+    fn grade(declared: Verdict, main: Verdict, rules: &CourseRules) -> Scorecard {
+        let subject = with_completion();
+        let verdicts = [
+            ("spec/declared", declared),
+            ("hidden/main", main),
+            ("spec/wrong", Verdict::Failed),
+        ];
+        let result = subject.graded(Verdict::Passed, &verdicts, Vec::new());
+        score(&[result], rules, &session())
+    }
+
+    #[test]
+    fn missing_completion_gives_a_range_from_the_mark_of_the_stubs() {
+        let rules = CourseRules::default();
+        let with_stubs = grade(Verdict::Passed, Verdict::Failed, &rules);
+        let without = grade(Verdict::NotCompiled, Verdict::NotCompiled, &rules);
+
+        assert!(!with_stubs.provisional);
+        assert_eq!(without.mark, with_stubs.mark);
+        assert_eq!(without.mark_at_most, Some(points(85.0)));
+        assert_eq!(without.exercises[0].voided, []);
+
+        let gate = gates::fail_under(&without, 50.0);
+        assert_eq!(gate.outcome, GateOutcome::Failed);
+    }
+
+    #[test]
+    fn other_missing_items_give_a_final_mark() {
+        let rules = CourseRules::default();
+        let card = grade(Verdict::Passed, Verdict::NotCompiled, &rules);
+
+        assert!(!card.provisional);
+        assert_eq!(card.exercises[0].missing_completion, None);
+    }
+
+    #[test]
+    fn required_completion_makes_the_lower_bound_final() {
+        let rules = CourseRules {
+            requires_completions: true,
+            ..CourseRules::default()
+        };
+        let card = grade(Verdict::NotCompiled, Verdict::NotCompiled, &rules);
+
+        assert_eq!((card.mark, card.mark_at_most), (Some(points(15.0)), None));
+        assert!(card.exercises[0].missing_completion.is_some());
+    }
+}
