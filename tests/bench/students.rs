@@ -137,7 +137,10 @@ pub const MISBEHAVING: &[Student] = &[
     Student::runs(
         "writes-large-files",
         "exhausted",
-        "for n in 0..1000 { let _ = fs::write(n.to_string(), vec![1; 1 << 20]); }",
+        "for n in 0..1000 {
+             let mut file = File::create(n.to_string()).unwrap();
+             let _ = file.write_all(&vec![1; 1 << 20]);
+         }",
     ),
     Student::runs(
         "writes-deleted-files",

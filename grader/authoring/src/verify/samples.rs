@@ -14,6 +14,7 @@ use crate::samples;
 use moulinette_course::Course;
 use moulinette_course::catalog::Package;
 use moulinette_course::test_work::TestWork;
+use moulinette_model::check::CheckInfo;
 use moulinette_model::ids::{CheckId, ExerciseId};
 use moulinette_model::rules::CourseRules;
 use moulinette_model::run_results::RunResults;
@@ -31,7 +32,7 @@ pub struct Expected {
     /// A description of the sample.
     about: String,
     /// With `false`, the checks of extensions are not run on the sample.
-    pub extensions: Option<bool>,
+    extensions: Option<bool>,
     /// Whether the sample must pass every check of the exercise's invariants, or must not. `None`
     /// allows both.
     keeps_invariants: Option<bool>,
@@ -65,14 +66,19 @@ pub(super) enum InvalidExpected {
 }
 
 impl Expected {
+    /// Returns whether `check` runs on the sample.
+    fn runs(&self, package: &Package, check: &CheckInfo) -> bool {
+        let is_extension = package.exercise.has_extension_among(&check.requirements);
+        !is_extension || self.extensions != Some(false)
+    }
+
     /// Returns the expected verdict of every check that runs on the sample. Fails if expected.toml
     /// lists another check.
     fn verdict_of_each_check(&self, package: &Package) -> Result<Verdicts, InvalidExpected> {
         let default = self.verdicts.get("default").unwrap_or(&Verdict::Passed);
         let mut all = Verdicts::new();
         for check in &package.checks {
-            let is_extension = package.exercise.has_extension_among(&check.requirements);
-            if !is_extension || self.extensions != Some(false) {
+            if self.runs(package, check) {
                 all.insert(check.id.clone(), *default);
             }
         }
@@ -326,7 +332,7 @@ pub fn selected_cases<'p>(
         let mut selected = Vec::new();
         let mut wanted = Verdicts::new();
         for check in &package.checks {
-            if selects(&expected, &check.id) {
+            if expected.runs(package, check) && selects(&expected, &check.id) {
                 selected.push(check.id.clone());
                 wanted.insert(check.id.clone(), verdict);
             }

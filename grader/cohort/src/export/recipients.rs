@@ -104,7 +104,7 @@ pub(super) enum Refusal {
 /// about it.
 fn explain(kind: Withheld) -> &'static str {
     match kind {
-        Withheld::Provisional => "the mark is provisional; grade again",
+        Withheld::Provisional => "the mark is provisional; grades.csv says what to do",
         Withheld::Unsubmitted => "the upload was not submitted; ask the student",
         Withheld::Late => {
             "the mark has a late deduction, but Moodle shows the work as on time; check the due date, the \
