@@ -1,7 +1,5 @@
 //! Executes protocol steps on the submission.
 
-mod optional;
-
 use ex00::{CausalOrder, ClockError, TimestampedEvent, VectorClock};
 use ex00_protocol::{Clocks, LARGE_NODE, Order, Refusal, Slot};
 use runner::collections::VecMap;
@@ -71,6 +69,8 @@ fn order(order: CausalOrder) -> Order {
         CausalOrder::After => Order::After,
         CausalOrder::Concurrent => Order::Concurrent,
         CausalOrder::Equal => Order::Equal,
+        #[allow(unreachable_patterns, reason = "a submission may add variants")]
+        _ => panic!("`compare` returned none of the four orders"),
     }
 }
 
@@ -206,21 +206,15 @@ impl Clocks for Driver {
         Ok(())
     }
 
-    fn from_bytes(&mut self, bytes: Vec<u8>) -> Result<Vec<u8>, Refusal> {
-        let clock = VectorClock::from_bytes(&bytes).map_err(refusal)?;
-        Ok(clock.to_bytes())
+    fn from_bytes(&mut self, bytes: Vec<u8>) -> Result<(), Refusal> {
+        VectorClock::from_bytes(&bytes).map_err(refusal)?;
+        Ok(())
     }
 
     fn stamp(&mut self, event_slot: Slot, slot: Slot, origin: String, payload: u32) {
         let event = TimestampedEvent::new(self.clock(slot), origin, payload);
         self.events.insert(event_slot, event);
         self.trace(slot, slot, format_args!("event e{event_slot}"));
-    }
-
-    fn assemble(&mut self, event_slot: Slot, slot: Slot, origin: String, payload: u32) {
-        let clock = self.clock(slot).clone();
-        self.events
-            .insert(event_slot, TimestampedEvent { clock, origin, payload });
     }
 
     fn caused(&mut self, event_slot: Slot, other: Slot) -> bool {
@@ -251,39 +245,6 @@ impl Clocks for Driver {
         Ok(())
     }
 
-    fn transport_corrupted(&mut self, slot: Slot, at: usize, width: usize) -> Result<Vec<u8>, Refusal> {
-        let mut bytes = self.clock(slot).to_bytes();
-        for byte in bytes.iter_mut().skip(at).take(width) {
-            *byte = 0xff;
-        }
-
-        self.from_bytes(bytes)
-    }
-
-    fn transport_counter(&mut self, count: u64) -> Result<u64, Refusal> {
-        /// The answer if the clock cannot be built, since the JSON of a clock is left open.
-        const UNCHANGED: u64 = 0;
-
-        let node = LARGE_NODE.to_owned();
-        let Some(clock) = with_counter(count) else {
-            return Ok(UNCHANGED);
-        };
-        if clock.get(&node) != count {
-            return Ok(UNCHANGED);
-        }
-
-        let copy = VectorClock::from_bytes(&clock.to_bytes()).map_err(refusal)?;
-        Ok(copy.get(&node).abs_diff(count))
-    }
-
-    fn decode_prefix(&mut self, slot: Slot, keep: u8) -> Option<Order> {
-        let clock = self.clock(slot);
-        let bytes = clock.to_bytes();
-
-        let decoded = VectorClock::from_bytes(strict_prefix(&bytes, keep)).ok()?;
-        Some(order(decoded.compare(clock)))
-    }
-
     fn decode_overwritten(&mut self, slot: Slot, at: usize, byte: u8) -> bool {
         let mut bytes = self.clock(slot).to_bytes();
         if let Some(overwritten) = bytes.get_mut(at) {
@@ -293,12 +254,6 @@ impl Clocks for Driver {
         VectorClock::from_bytes(&bytes).is_ok()
     }
 
-    fn clock_of(&mut self, event_slot: Slot, copy: Slot) {
-        if let Some(event) = self.events.get(&event_slot) {
-            self.clocks.insert(copy, event.clock.clone());
-        }
-    }
-
     fn transport_large(&mut self, count: u64) -> Option<[Order; 2]> {
         let clock = with_counter(count)?;
         let copy = VectorClock::from_bytes(&clock.to_bytes()).ok()?;
@@ -306,29 +261,5 @@ impl Clocks for Driver {
         let with_itself = order(clock.compare(&clock));
         let with_copy = order(clock.compare(&copy));
         Some([with_itself, with_copy])
-    }
-
-    fn load_large(&mut self, slot: Slot, count: u64) -> bool {
-        let Some(clock) = with_counter(count) else {
-            return false;
-        };
-        self.clocks.insert(slot, clock);
-        true
-    }
-
-    fn try_happened_before(&mut self, slot: Slot, other: Slot) -> Option<bool> {
-        let (left, right) = self.pair(slot, other);
-        optional::happened_before(left, right)
-    }
-
-    fn try_is_concurrent_with(&mut self, slot: Slot, other: Slot) -> Option<bool> {
-        let (left, right) = self.pair(slot, other);
-        optional::is_concurrent_with(left, right)
-    }
-
-    fn try_caused(&mut self, event_slot: Slot, other: Slot) -> Option<bool> {
-        let left = self.events.get(&event_slot)?;
-        let right = self.events.get(&other)?;
-        optional::caused(left, right)
     }
 }

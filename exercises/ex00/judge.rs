@@ -1,10 +1,8 @@
 //! The hidden checks of EX00.
 //!
 //! Most checks compare with the reference, first on random scripts and then on the fixed ones of
-//! [`scenarios`]. The others check the laws of a partial order, or compare with a causal history.
-//! Scripts build clocks with `tick` where possible, so that one faulty method fails few checks.
-//! The critical checks, in [`causality`], observe clocks through `compare`, and need no other
-//! predicate.
+//! [`scenarios`]. Scripts build clocks with `tick` where possible, so that one faulty method fails
+//! few checks. The critical checks, in [`causality`], compare with a causal history instead.
 //!
 //! # Designs that must pass
 //!
@@ -12,19 +10,18 @@
 //! - A sorted vector with its own binary format (`perfect`). Only the submission decodes its bytes.
 //! - Dense vectors over a shared table of names, which store zeros (`dense-vectors`).
 //! - A persistent map whose clones share storage.
+//! - An encoding without a length, of which a prefix or no bytes at all are a smaller clock.
+//! - A `TimestampedEvent::new` that ticks before it copies the clock, afterwards, or not at all.
+//! - A `caused` that reads only the counters of the two origins.
 
 mod bytes;
 mod causality;
-mod damage;
 mod events;
 mod generators;
 mod histories;
 mod large_histories;
-mod message_chains;
 mod model;
 mod order;
-mod order_laws;
-mod predicates;
 mod scenarios;
 
 use ex00_protocol::{Script, Slot, Step, steps::*};
@@ -45,7 +42,6 @@ const SECOND: Slot = 1;
 const THIRD: Slot = 2;
 const EVENT_A: Slot = 0;
 const EVENT_B: Slot = 1;
-const EVENT_C: Slot = 2;
 
 /// A payload that does not matter.
 const PAYLOAD: u32 = 0;

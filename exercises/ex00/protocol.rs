@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 /// The number of a clock, or of an event.
 pub type Slot = u8;
 
-/// The node whose counter is set by the steps for counters that are too large for `tick`.
+/// The node whose counter is set by the step `transport_large`.
 pub const LARGE_NODE: &str = "A";
 
 /// How two clocks relate: the four cases of the contract.
@@ -73,16 +73,12 @@ runner::protocol! {
         /// Reads the bytes of a clock, cut short: a strict prefix, or nothing.
         fn transport_cut(clock: Slot, keep: u8) -> Result<(), Refusal> =>
             "let bytes = c{clock}.to_bytes(); VectorClock::from_bytes(&bytes[..{keep} % bytes.len()])";
-        /// Decodes arbitrary bytes, and encodes the resulting clock again.
-        fn from_bytes(bytes: Vec<u8>) -> Result<Vec<u8>, Refusal> =>
-            "VectorClock::from_bytes(&{bytes:?}).map(|clock| clock.to_bytes())";
+        /// Decodes arbitrary bytes.
+        fn from_bytes(bytes: Vec<u8>) -> Result<(), Refusal> => "VectorClock::from_bytes(&{bytes:?})";
 
         /// A new event, by `new`.
         fn stamp(event: Slot, clock: Slot, origin: String, payload: u32) =>
             "let e{event} = TimestampedEvent::new(&mut c{clock}, {origin:?}.into(), {payload});";
-        /// A new event, put together field by field.
-        fn assemble(event: Slot, clock: Slot, origin: String, payload: u32) =>
-            "let e{event} = TimestampedEvent {{ clock: c{clock}.clone(), origin: {origin:?}.into(), payload: {payload} }};";
         /// Whether the first event happened before the second.
         fn caused(event: Slot, other: Slot) -> bool => "e{event}.caused(&e{other})";
         /// The counter of a node in the clock of an event.
@@ -95,37 +91,15 @@ runner::protocol! {
         fn event_through_json(event: Slot, copy: Slot) -> Result<(), Refusal> =>
             "let e{copy}: TimestampedEvent<u32> = serde_json::from_str(&serde_json::to_string(&e{event})?)?;";
 
-        /// Overwrites `width` bytes of a clock's encoding with `0xff`, then acts like `from_bytes`.
-        fn transport_corrupted(clock: Slot, at: usize, width: usize) -> Result<Vec<u8>, Refusal> =>
-            "VectorClock::from_bytes(&bytes) // c{clock}.to_bytes() with {width} bytes from index {at} set to 0xff";
-        /// Sends a counter that is too large for `tick` through bytes, and returns by how much it
-        /// changed. The clock is built by editing its JSON; if that fails, the result is 0.
-        fn transport_counter(count: u64) -> Result<u64, Refusal> =>
-            "VectorClock::from_bytes(&c.to_bytes())?.get(&a).abs_diff({count}) // where c.get(&a) == {count}";
-        /// Decodes a strict prefix of a clock's bytes, and compares any result with that clock.
-        fn decode_prefix(clock: Slot, keep: u8) -> Option<Order> =>
-            "let bytes = c{clock}.to_bytes(); VectorClock::from_bytes(&bytes[..{keep} % bytes.len()]).ok().map(|clock| clock.compare(&c{clock}))";
         /// Overwrites the byte at index `at` of a clock's encoding, and decodes the result. Returns
         /// whether the result is accepted as a clock.
         fn decode_overwritten(clock: Slot, at: usize, byte: u8) -> bool =>
             "let mut bytes = c{clock}.to_bytes(); if let Some(byte) = bytes.get_mut({at}) {{ *byte = {byte}; }}; VectorClock::from_bytes(&bytes).is_ok()";
-        /// A copy of the clock of an event.
-        fn clock_of(event: Slot, copy: Slot) => "let mut c{copy} = e{event}.clock.clone();";
         /// Sends a counter that is too large for `tick` through bytes. Returns how the clock
         /// compares with itself and with its copy, or `None` if either cannot be built.
         fn transport_large(count: u64) -> Option<[Order; 2]> =>
             "[&c, &VectorClock::from_bytes(&c.to_bytes())?].map(|other| c.compare(other)) // where c, read with serde, has the counter {count}";
-        /// Replaces a clock by one in which `A` has a counter that is too large for `tick`. Returns
-        /// whether it could be built.
-        fn load_large(clock: Slot, count: u64) -> bool =>
-            "let mut c{clock}: VectorClock = serde_json::from_str(/* a clock in which \"A\" has the counter {count} */)?;";
 
-        /// Like `happened_before`, but `None` if that method is missing or panics.
-        fn try_happened_before(clock: Slot, other: Slot) -> Option<bool> => "c{clock}.happened_before(&c{other})";
-        /// Like `is_concurrent_with`, but `None` if that method is missing or panics.
-        fn try_is_concurrent_with(clock: Slot, other: Slot) -> Option<bool> => "c{clock}.is_concurrent_with(&c{other})";
-        /// Like `caused`, but `None` if that method is missing or panics.
-        fn try_caused(event: Slot, other: Slot) -> Option<bool> => "e{event}.caused(&e{other})";
     }
     setup = new_clocks;
 }

@@ -53,6 +53,6 @@ fn merge(size: usize) -> Work {
     runner::work(move || {
         let mut receiver = receiver.clone();
         receiver.merge(&message, &local_node);
-        receiver.get(&local_node) + receiver.get(&shared_node) + receiver.get(&new_node)
+        receiver.get(&shared_node) + receiver.get(&new_node)
     })
 }

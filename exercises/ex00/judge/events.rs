@@ -1,12 +1,12 @@
 //! Checks of `TimestampedEvent`.
 
-use ex00_protocol::{Script, Slot, Step, steps::*};
-use judge::{PropertyRunner, Verdict, matches_reference};
+use ex00_protocol::{Response, Script, Slot, Step, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference};
 use proptest::{collection::vec, prelude::*};
 
-use crate::judge::generators::{any_clock, any_get, any_node, shared_ticks_with, unusual_node, updates_with};
-use crate::judge::scenarios::{for_similar_names, order_cases};
-use crate::judge::{CASES, EVENT_A, EVENT_B, EVENT_C, FIRST, NODES_PAST_U8, PAYLOAD, SECOND};
+use crate::judge::generators::{NODES, any_clock, any_node, any_tick, unusual_node, updates_with};
+use crate::judge::scenarios::for_similar_names;
+use crate::judge::{CASES, EVENT_A, EVENT_B, FIRST, PAYLOAD};
 
 /// Generates the slot of an event.
 fn any_event() -> impl Strategy<Value = Slot> {
@@ -19,35 +19,53 @@ fn any_stamp(origin: impl Strategy<Value = String>) -> impl Strategy<Value = Ste
         .prop_map(|(event, clock, origin, payload)| stamp(event, clock, origin, payload))
 }
 
-/// R6: `TimestampedEvent::new` ticks the origin in the caller's clock, then stores a copy of that
-/// clock.
-pub fn an_event_ticks_its_origin(property: &mut PropertyRunner<Script>) -> Verdict {
-    let any_get_stamped = (any_event(), any_node()).prop_map(|(event, node)| get_stamped(event, node));
-    let scripts = updates_with(any_stamp(any_node()), prop_oneof![any_get_stamped, any_get()]);
-
-    let confuses_names = for_similar_names(|name, similar| {
-        vec![
-            stamp(EVENT_A, FIRST, name.into(), PAYLOAD),
-            stamp(EVENT_B, FIRST, similar.into(), PAYLOAD),
-            get_stamped(EVENT_A, name.into()),
-            get_stamped(EVENT_B, name.into()),
-            get_stamped(EVENT_B, similar.into()),
-            get(FIRST, similar.into()),
-        ]
+/// R6: an event carries the caller's clock, which `TimestampedEvent::new` changes by at most a tick
+/// of the origin.
+pub fn an_event_carries_the_current_clock(property: &mut PropertyRunner<Script>) -> Verdict {
+    let scripts = (vec(any_tick(), 0..24), any_node(), any_node()).prop_map(|(mut script, origin, node)| {
+        script.extend([
+            get(FIRST, node.clone()),
+            stamp(EVENT_A, FIRST, origin, PAYLOAD),
+            get(FIRST, node.clone()),
+            get_stamped(EVENT_A, node),
+        ]);
+        script
     });
-    let copies_part_of_the_clock = vec![
-        tick_all(FIRST, NODES_PAST_U8, 1),
-        stamp(EVENT_A, FIRST, "n7".into(), PAYLOAD),
-        get_stamped(EVENT_A, "n0".into()),
-        get_stamped(EVENT_A, "n7".into()),
-        get_stamped(EVENT_A, "n99".into()),
-    ];
 
-    property
-        .cases(CASES)
-        .forall(scripts, matches_reference)
-        .and_then(|| property.every(confuses_names, matches_reference))
-        .and_then(|| property.every(vec![copies_part_of_the_clock], matches_reference))
+    property.cases(CASES).forall(scripts, stamps_the_current_counter)
+}
+
+/// Requires the event at the end of a script to have a counter that the caller's clock had just
+/// before or just after the event.
+fn stamps_the_current_counter(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let steps: Vec<_> = case.steps().collect();
+    let [
+        ..,
+        (_, first_read, Response::get(before)),
+        (_, Step::stamp { origin, .. }, _),
+        (after_at, second_read, Response::get(after)),
+        (stamped_at, Step::get_stamped { node, .. }, Response::get_stamped(Some(stamped))),
+    ] = steps[..]
+    else {
+        return Ok(());
+    };
+
+    // Shrinking can change the node of one step alone.
+    let read = get(FIRST, node.clone());
+    if *first_read != read || *second_read != read {
+        return Ok(());
+    }
+
+    let ticked = before.saturating_add(u64::from(node == origin));
+    ensure!(
+        after == before || *after == ticked,
+        Violation::wrong_value(after_at, ticked, after)
+    );
+    ensure!(
+        stamped == before || stamped == after,
+        Violation::wrong_value(stamped_at, after, stamped)
+    );
+    Ok(())
 }
 
 /// R6: an event has the origin and the payload that it was given.
@@ -72,36 +90,44 @@ pub fn an_event_keeps_its_origin_and_payload(property: &mut PropertyRunner<Scrip
 
 /// R6: `a.caused(&b)` is true exactly when the clock of `a` happened before that of `b`.
 pub fn caused_agrees_with_the_event_clocks(property: &mut PropertyRunner<Script>) -> Verdict {
-    // Events are built field by field, so that a faulty `new` does not affect this check.
-    let any_assemble = (any_event(), any_clock(), any_node())
-        .prop_map(|(event, clock, origin)| assemble(event, clock, origin, PAYLOAD));
-    let any_caused = (any_event(), any_event()).prop_map(|(event, other)| caused(event, other));
-    let scripts = shared_ticks_with(prop_oneof![any_assemble, any_caused]);
+    let scripts = vec((any_clock(), any_clock()), 2..8).prop_map(|messages| events_after(&messages));
 
-    let depends_on_the_origins = order_cases(&[
-        assemble(EVENT_A, FIRST, "A".into(), PAYLOAD),
-        assemble(EVENT_B, SECOND, "A".into(), PAYLOAD),
-        assemble(EVENT_C, SECOND, "B".into(), PAYLOAD),
-        caused(EVENT_B, EVENT_A),
-        caused(EVENT_A, EVENT_C),
-    ]);
+    property.cases(CASES).forall(scripts, matches_reference)
+}
 
-    property
-        .cases(CASES)
-        .forall(scripts, matches_reference)
-        .and_then(|| property.every(depends_on_the_origins, matches_reference))
+/// Returns a script in which, for each of `messages`, the receiver hears from the sender and then
+/// creates an event. The script ends with `caused` on each pair of events.
+fn events_after(messages: &[(Slot, Slot)]) -> Vec<Step> {
+    let mut script = Vec::new();
+    let mut events = Vec::new();
+    for (event, &(sender, receiver)) in (0..).zip(messages) {
+        let origin = NODES[usize::from(receiver)];
+
+        script.push(merge(receiver, sender, origin.into()));
+        // With this tick, the order is the same whether or not `merge` and `new` tick.
+        script.push(tick(receiver, origin.into()));
+        script.push(stamp(event, receiver, origin.into(), PAYLOAD));
+        events.push(event);
+    }
+
+    for &event in &events {
+        for &other in &events {
+            script.push(caused(event, other));
+        }
+    }
+    script
 }
 
 /// R7: a round trip through `serde_json` preserves an event's clock, origin and payload.
 pub fn json_round_trip_preserves_an_event(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = (vec(unusual_node(), 0..6), unusual_node(), any::<u32>())
+    let scripts = (vec(unusual_node(), 0..6), any_node(), any::<u32>())
         .prop_map(|(names, origin, payload)| json_round_trip(&names, origin, payload));
 
     let confuses_names = for_similar_names(|name, similar| {
         vec![
             tick(FIRST, name.into()),
             tick(FIRST, similar.into()),
-            assemble(EVENT_A, FIRST, name.into(), PAYLOAD),
+            stamp(EVENT_A, FIRST, "origin".into(), PAYLOAD),
             event_through_json(EVENT_A, EVENT_B),
             origin_of(EVENT_B),
             get_stamped(EVENT_B, name.into()),
@@ -116,14 +142,15 @@ pub fn json_round_trip_preserves_an_event(property: &mut PropertyRunner<Script>)
 }
 
 /// Returns a script that builds an event in whose clock each of `names` ticked, copies the event
-/// through JSON, and reads every field of the copy.
+/// through JSON, and reads every field of the copy. `origin` must not be among `names`, because
+/// its counter depends on whether `new` ticks.
 fn json_round_trip(names: &[String], origin: String, payload: u32) -> Vec<Step> {
     let mut script = Vec::new();
     for name in names {
         script.push(tick(FIRST, name.clone()));
     }
 
-    script.push(assemble(EVENT_A, FIRST, origin, payload));
+    script.push(stamp(EVENT_A, FIRST, origin, payload));
     script.push(event_through_json(EVENT_A, EVENT_B));
 
     script.push(origin_of(EVENT_B));

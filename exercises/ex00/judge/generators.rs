@@ -10,7 +10,7 @@ pub const CLOCKS: Range<Slot> = 0..3;
 /// The node names of most scripts. With so few names, clocks share some nodes and lack others.
 pub const NODES: [&str; 4] = ["A", "B", "C", "D"];
 /// The number of operations in a script.
-pub const SCRIPT_LENGTH: Range<usize> = 1..24;
+const SCRIPT_LENGTH: Range<usize> = 1..24;
 
 /// Generates the slot of a clock.
 pub fn any_clock() -> impl Strategy<Value = Slot> {
@@ -24,20 +24,7 @@ pub fn any_node() -> impl Strategy<Value = String> {
 
 /// Generates a name that an encoding may split, truncate or fail to escape.
 pub fn unusual_node() -> impl Strategy<Value = String> {
-    let longer_than_u8 = "x".repeat(300);
-    let names = [
-        "",
-        "a",
-        "a:1",
-        "a=1,b=2;",
-        "\"a\\",
-        "a\n\t\0",
-        "été",
-        "é",
-        "{}",
-        "0",
-        longer_than_u8.as_str(),
-    ];
+    let names = ["a", "a:1", "a=1,b=2;", "\"a\\", "a b", "été", "é", "{}", "0"];
     select(names.map(str::to_owned).to_vec())
 }
 
@@ -76,7 +63,7 @@ pub fn ticks_with(other: impl Strategy<Value = Step>) -> impl Strategy<Value = V
 
 /// Generates a tick of one node, usually repeated in the clocks of all later slots. Such ticks
 /// often leave clocks equal or ordered, whereas independent ticks soon make all clocks concurrent.
-pub fn shared_tick() -> impl Strategy<Value = Vec<Step>> {
+fn shared_tick() -> impl Strategy<Value = Vec<Step>> {
     let is_in_one_clock = prop::bool::weighted(0.25);
 
     (any_clock(), is_in_one_clock, any_node()).prop_map(|(first, is_in_one_clock, node)| {

@@ -4,52 +4,27 @@
 use ex00_protocol::{Slot, Step, steps::*};
 use proptest::{collection::vec, prelude::*, sample::Index, sample::select};
 
-use crate::judge::{EVENT_A, FIRST, PAYLOAD, SECOND};
+use crate::judge::{FIRST, SECOND};
 
 /// The slot of the first timestamp. The clocks of processes have lower slots.
 pub const FIRST_TIMESTAMP: Slot = 100;
 /// The largest number of processes in a history.
-pub const MAX_PROCESSES: Slot = 8;
+const MAX_PROCESSES: Slot = 8;
 
 /// Ordinary names of processes.
-pub const PLAIN_NAMES: [&str; MAX_PROCESSES as usize] = ["A", "B", "C", "D", "E", "F", "G", "H"];
+const PLAIN_NAMES: [&str; MAX_PROCESSES as usize] = ["A", "B", "C", "D", "E", "F", "G", "H"];
 /// Names of processes that are easily confused.
-const CONFUSABLE_NAMES: [&str; MAX_PROCESSES as usize] = ["n1", "n10", "N1", "", "n1 ", "é", "a:1,b", "n2"];
+const CONFUSABLE_NAMES: [&str; MAX_PROCESSES as usize] = ["n1", "n10", "N1", "1", "n1 ", "é", "a:1,b", "n2"];
 
-/// Returns the steps that record a local event: [`by_tick`] or [`by_timestamped_event`].
-pub type RecordEvent = fn(clock: Slot, node: &str) -> Vec<Step>;
 /// Returns the step that copies a clock: `clone_to`, or `transport`, which goes through bytes.
 pub type CopyClock = fn(original: Slot, copy: Slot) -> Step;
 
-/// Records a local event of `node` with `tick`.
-pub fn by_tick(clock: Slot, node: &str) -> Vec<Step> {
-    vec![tick(clock, node.into())]
-}
-
-/// Records a local event of `node` with `TimestampedEvent::new`, and sends the event through JSON.
-/// The event's clock is compared with the caller's clock from before and after the call.
-pub fn by_timestamped_event(clock: Slot, node: &str) -> Vec<Step> {
-    const CLOCK_BEFORE: Slot = FIRST_TIMESTAMP - 2;
-    const CLOCK_OF_EVENT: Slot = FIRST_TIMESTAMP - 1;
-
-    vec![
-        clone_to(clock, CLOCK_BEFORE),
-        stamp(EVENT_A, clock, node.into(), PAYLOAD),
-        event_through_json(EVENT_A, EVENT_A),
-        clock_of(EVENT_A, CLOCK_OF_EVENT),
-        compare(CLOCK_BEFORE, CLOCK_OF_EVENT),
-        compare(CLOCK_OF_EVENT, clock),
-        // The process goes on with the clock that was read back.
-        clock_of(EVENT_A, clock),
-    ]
-}
-
-/// Returns a `query` step for each ordered pair of `clocks`, including each clock with itself.
-pub fn query_all_pairs(clocks: &[Slot], query: fn(Slot, Slot) -> Step) -> Vec<Step> {
+/// Returns a `compare` step for each ordered pair of `clocks`, including each clock with itself.
+pub fn compare_all_pairs(clocks: &[Slot]) -> Vec<Step> {
     let mut steps = Vec::new();
     for &left in clocks {
         for &right in clocks {
-            steps.push(query(left, right));
+            steps.push(compare(left, right));
         }
     }
     steps
@@ -107,17 +82,17 @@ fn any_event(processes: usize) -> impl Strategy<Value = Event> {
 
 /// Generates histories of local events, receptions and restarts of several processes. A history
 /// ends by comparing all its timestamps.
-pub fn histories(record: RecordEvent, copy: CopyClock) -> impl Strategy<Value = Vec<Step>> {
+pub fn histories(copy: CopyClock) -> impl Strategy<Value = Vec<Step>> {
     let names = select(vec![PLAIN_NAMES, CONFUSABLE_NAMES]);
     let process_count = 2..=usize::from(MAX_PROCESSES);
     let events = process_count.prop_flat_map(|count| vec(any_event(count), 2..14));
 
-    (names, events).prop_map(move |(names, events)| history_script(&names, &events, record, copy))
+    (names, events).prop_map(move |(names, events)| history_script(&names, &events, copy))
 }
 
 /// Returns the steps of `events`. After each event, the clock of its process is copied to a new
 /// timestamp. The script ends by comparing all timestamps.
-fn history_script(names: &[&'static str], events: &[Event], record: RecordEvent, copy: CopyClock) -> Vec<Step> {
+fn history_script(names: &[&'static str], events: &[Event], copy: CopyClock) -> Vec<Step> {
     let mut processes = Vec::new();
     for (clock, &name) in (0..).zip(names) {
         processes.push(Process {
@@ -146,10 +121,10 @@ fn history_script(names: &[&'static str], events: &[Event], record: RecordEvent,
             }
             (Action::RestartFromCopy, _) => {
                 script.push(copy(process.clock, process.clock));
-                script.extend(record(process.clock, name));
+                script.push(tick(process.clock, name.into()));
             }
             // An action that has no timestamp to receive is also a local event.
-            _ => script.extend(record(process.clock, name)),
+            _ => script.push(tick(process.clock, name.into())),
         }
 
         let timestamp = FIRST_TIMESTAMP + event_number;
@@ -158,7 +133,7 @@ fn history_script(names: &[&'static str], events: &[Event], record: RecordEvent,
         timestamps.push(timestamp);
     }
 
-    script.extend(query_all_pairs(&timestamps, compare));
+    script.extend(compare_all_pairs(&timestamps));
     script
 }
 
@@ -189,9 +164,6 @@ pub fn exchange(first_node: &str, second_node: &str, copy: CopyClock) -> Vec<Ste
         copy(FIRST, FIRST),
         tick(FIRST, first_node.into()),
     ];
-    script.extend(query_all_pairs(
-        &[FIRST, SECOND, FROM_FIRST, FROM_SECOND, REPLY],
-        compare,
-    ));
+    script.extend(compare_all_pairs(&[FIRST, SECOND, FROM_FIRST, FROM_SECOND, REPLY]));
     script
 }

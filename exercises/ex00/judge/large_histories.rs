@@ -1,12 +1,11 @@
 //! Histories whose clocks have large counters or many nodes, for the critical checks.
 
-use ex00_protocol::{LARGE_NODE, Slot, Step, steps::*};
-use judge::BURST;
+use ex00_protocol::{Slot, Step, steps::*};
 use proptest::{collection::vec, prelude::*};
 
-use crate::judge::histories::{CopyClock, FIRST_TIMESTAMP, query_all_pairs, receive_empty_clock};
+use crate::judge::histories::{CopyClock, FIRST_TIMESTAMP, compare_all_pairs, receive_empty_clock};
 use crate::judge::scenarios::Size;
-use crate::judge::{FIRST, MANY_NODES, SECOND, THIRD};
+use crate::judge::{FIRST, MANY_NODES, SECOND};
 
 /// The clock that sends the messages of a history.
 const SENDER: Slot = FIRST;
@@ -39,7 +38,7 @@ fn growing_sender(stages: &[Size], copy: CopyClock) -> Vec<Step> {
     script.push(receive_empty_clock(RECEIVER, RECEIVING_NODE));
     compared.push(RECEIVER);
 
-    script.extend(query_all_pairs(&compared, compare));
+    script.extend(compare_all_pairs(&compared));
     script
 }
 
@@ -71,36 +70,4 @@ pub fn nodes_outgrow_small_buffers(copy: CopyClock) -> Vec<Step> {
     const SENT_NODE_COUNTS: [u16; 3] = [60, 256, MANY_NODES];
 
     growing_sender(&SENT_NODE_COUNTS.map(Size::with_nodes), copy)
-}
-
-/// Returns a history in which a counter jumps from 1 to `count`, ticks once more and is received.
-/// The clocks from before and after each of these events are then compared.
-pub fn large_counter(count: u64) -> Vec<Step> {
-    const BEFORE_JUMP: Slot = THIRD;
-    const AFTER_JUMP: Slot = FIRST_TIMESTAMP;
-
-    let mut script = vec![
-        tick(SENDER, LARGE_NODE.into()),
-        clone_to(SENDER, BEFORE_JUMP),
-        load_large(SENDER, count),
-        clone_to(SENDER, AFTER_JUMP),
-        tick(SENDER, LARGE_NODE.into()),
-        merge(RECEIVER, SENDER, "B".into()),
-    ];
-    script.extend(query_all_pairs(&[SENDER, RECEIVER, BEFORE_JUMP, AFTER_JUMP], compare));
-    script
-}
-
-/// Returns a history with more nodes than a clock that prunes its entries is likely to keep.
-pub fn burst_of_nodes(copy: CopyClock) -> Vec<Step> {
-    const MESSAGE: Slot = FIRST_TIMESTAMP;
-
-    vec![
-        Size::with_nodes(BURST).add_to(SENDER),
-        copy(SENDER, MESSAGE),
-        merge(RECEIVER, MESSAGE, "receiver".into()),
-        compare(SENDER, RECEIVER),
-        tick(SENDER, "sender".into()),
-        compare(MESSAGE, SENDER),
-    ]
 }

@@ -1,17 +1,16 @@
-//! The true causal order of the clocks and events of a script.
+//! The true causal order of the clocks of a script.
 
 use std::collections::BTreeMap;
 
-use ex00_protocol::{LARGE_NODE, Order, Response, Slot, Step};
+use ex00_protocol::{Order, Response, Slot, Step};
 
 /// The causal past of a clock: the number of known events of each node.
 type Past = BTreeMap<String, u64>;
 
-/// The true pasts of the clocks and events of a script.
+/// The true pasts of the clocks of a script.
 #[derive(Default)]
 pub struct Model {
     clocks: BTreeMap<Slot, Past>,
-    events: BTreeMap<Slot, Past>,
     /// The largest counter of each node in any clock.
     latest: Past,
     /// Whether a node has had an event in a clock that lacks earlier events of that node.
@@ -30,27 +29,10 @@ impl Model {
                     self.add_events(*clock, &format!("n{number}"), u64::from(*rounds));
                 }
             }
-            Step::load_large { clock, count } if *response == Response::load_large(true) => {
-                self.load_large(*clock, *count);
-            }
             Step::merge { clock, other, node } => self.receive(*clock, *other, node),
             Step::clone_to { clock, copy } => self.copy_clock(*clock, *copy),
             Step::transport { clock, copy } if *response == Response::transport(Ok(())) => {
                 self.copy_clock(*clock, *copy);
-            }
-            Step::stamp {
-                event, clock, origin, ..
-            } => {
-                self.add_events(*clock, origin, 1);
-                self.events.insert(*event, self.past(*clock));
-            }
-            Step::assemble { event, clock, .. } => {
-                self.events.insert(*event, self.past(*clock));
-            }
-            Step::clock_of { event, copy } => {
-                if let Some(past) = self.events.get(event) {
-                    self.clocks.insert(*copy, past.clone());
-                }
             }
             _ => {}
         }
@@ -66,12 +48,16 @@ impl Model {
 
     /// Returns the true order of two clocks.
     pub fn clock_order(&self, left: Slot, right: Slot) -> Order {
-        order(&self.clocks, left, right)
-    }
+        let empty = Past::new();
+        let left = self.clocks.get(&left).unwrap_or(&empty);
+        let right = self.clocks.get(&right).unwrap_or(&empty);
 
-    /// Returns the true order of the timestamps of two events.
-    pub fn event_order(&self, left: Slot, right: Slot) -> Order {
-        order(&self.events, left, right)
+        match (knows_more(left, right), knows_more(right, left)) {
+            (false, false) => Order::Equal,
+            (false, true) => Order::Before,
+            (true, false) => Order::After,
+            (true, true) => Order::Concurrent,
+        }
     }
 
     /// Returns a copy of the past of `clock`, which is empty for a new clock.
@@ -109,31 +95,6 @@ impl Model {
 
         self.add_events(receiver, local_node, 1);
         self.has_merge = true;
-    }
-
-    /// Makes `clock` forget every node but [`LARGE_NODE`], and raises that node's counter to
-    /// `count`.
-    fn load_large(&mut self, clock: Slot, count: u64) {
-        let past = self.clocks.entry(clock).or_default();
-        past.retain(|node, _| node == LARGE_NODE);
-
-        let missing_events = count.saturating_sub(counter(past, LARGE_NODE));
-        self.add_events(clock, LARGE_NODE, missing_events);
-    }
-}
-
-/// Returns the order of the pasts in the slots `left` and `right`. An unused slot has an empty
-/// past.
-fn order(pasts: &BTreeMap<Slot, Past>, left: Slot, right: Slot) -> Order {
-    let empty = Past::new();
-    let left = pasts.get(&left).unwrap_or(&empty);
-    let right = pasts.get(&right).unwrap_or(&empty);
-
-    match (knows_more(left, right), knows_more(right, left)) {
-        (false, false) => Order::Equal,
-        (false, true) => Order::Before,
-        (true, false) => Order::After,
-        (true, true) => Order::Concurrent,
     }
 }
 

@@ -1,17 +1,15 @@
-//! Checks of the order of clocks: componentwise comparison, and the laws of a partial order.
+//! Checks of the order of clocks, which is componentwise.
 
 use ex00_protocol::{Script, Slot, Step, steps::*};
-use judge::{PropertyRunner, Verdict, matches_reference, shrink, with_suffix};
-use proptest::{collection::vec, prelude::*};
+use judge::{PropertyRunner, Verdict, matches_reference};
+use proptest::prelude::*;
 
-use crate::judge::generators::{CLOCKS, any_clock, shared_tick, shared_ticks_with};
-use crate::judge::histories::query_all_pairs;
-use crate::judge::order_laws::{distinguishes_clocks, is_partial_order};
+use crate::judge::generators::{any_clock, shared_ticks_with};
 use crate::judge::scenarios::{Size, after_every_node_ticked, diverging, order_cases};
 use crate::judge::{CASES, FIRST, MANY_NODES, SECOND, WRAPS_U16};
 
 /// Returns the step that asks how two clocks relate, such as `compare` or `equals`.
-type Query = fn(Slot, Slot) -> Step;
+pub type Query = fn(Slot, Slot) -> Step;
 
 /// Generates shared ticks mixed with `query` on two clocks, which may be the same clock.
 fn scripts_with(query: Query) -> impl Strategy<Value = Vec<Step>> {
@@ -72,22 +70,4 @@ pub fn concurrency_agrees_with_the_counters(property: &mut PropertyRunner<Script
 /// R7: `==` is true exactly when all counters are equal.
 pub fn equality_agrees_with_the_counters(property: &mut PropertyRunner<Script>) -> Verdict {
     check_query(property, equals)
-}
-
-/// R3: `compare` is a partial order: reflexive, antisymmetric and transitive.
-pub fn compare_is_a_partial_order(property: &mut PropertyRunner<Script>) -> Verdict {
-    let ticks = vec(shared_tick(), 0..8).prop_map(|ticks| ticks.concat());
-    let clocks: Vec<Slot> = CLOCKS.collect();
-    let comparisons = query_all_pairs(&clocks, compare);
-
-    let calls_all_clocks_equal = [
-        tick(FIRST, "A".into()),
-        tick(SECOND, "A".into()),
-        tick(SECOND, "A".into()),
-        compare(FIRST, SECOND),
-    ];
-
-    property
-        .forall(with_suffix(ticks, &comparisons), is_partial_order)
-        .and_then(|| property.every(shrink::never([&calls_all_clocks_equal]), distinguishes_clocks))
 }

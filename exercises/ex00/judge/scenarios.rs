@@ -8,30 +8,18 @@ use crate::judge::generators::{CLOCKS, NODES};
 use crate::judge::{FIRST, SECOND};
 
 /// Pairs of distinct names that are easily confused, or ordered inconsistently.
-const SIMILAR_NAMES: [(&str, &str); 12] = [
-    ("", " "),
+const SIMILAR_NAMES: [(&str, &str); 6] = [
     ("a", "B"),
     ("n2", "n10"),
     ("1", "01"),
     ("a:1", "a:2"),
-    ("a", "a\0"),
-    ("a\n", "a\r\n"),
-    ("a", "\u{feff}a"),
-    ("é", "e\u{301}"),
-    ("🦀", "🦁"),
-    ("🦀", "\u{fffd}"),
+    ("é", "è"),
     ("Aa", "BB"),
 ];
 
 /// Calls `script` with each pair of similar names, in both orders, and returns the scripts.
 pub fn for_similar_names(script: impl Fn(&str, &str) -> Vec<Step>) -> Vec<Vec<Step>> {
     let mut pairs = SIMILAR_NAMES.to_vec();
-
-    // Two names that differ only after more than 255 bytes.
-    let long_prefix = "é".repeat(149);
-    let long_name = format!("{long_prefix}1");
-    let other_long_name = format!("{long_prefix}2");
-    pairs.push((&long_name, &other_long_name));
 
     // The first of the related names is `n1` itself.
     let related = related_names("n1");

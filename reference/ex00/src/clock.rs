@@ -304,17 +304,6 @@ mod tests {
     }
 
     #[test]
-    fn every_shorter_prefix_is_refused() {
-        let bytes = clock(&[("A", 1), ("nœud \"B\"", 300)]).to_bytes();
-        for keep in 0..bytes.len() {
-            assert!(
-                VectorClock::from_bytes(&bytes[..keep]).is_err(),
-                "the first {keep} bytes"
-            );
-        }
-    }
-
-    #[test]
     fn a_stored_zero_is_refused() {
         let error = VectorClock::from_bytes(br#"{"counters":{"A":0}}"#).unwrap_err();
         assert!(matches!(error, ClockError::DeserializationError(_)));
