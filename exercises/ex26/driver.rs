@@ -1,19 +1,14 @@
 //! Executes protocol steps on the submission.
 
 mod histories;
-mod order;
 
-use ex26::{
-    LamportClock, LamportTimestamp, NTPClient, NTPError, NTPSample, PhysicalClock, VectorClock, VectorComparison,
-};
-use ex26_protocol::{
-    Entries, Event, Happening, Moment, Nanos, Order, Relation, Resync, SECOND, Sample, Stamp, Times, happenings,
-};
+use ex26::{LamportClock, LamportTimestamp, NTPClient, NTPSample, PhysicalClock, VectorClock, VectorComparison};
+use ex26_protocol::{Entries, Event, Happening, Moment, Nanos, Order, Relation, Sample, Stamp, Times, happenings};
 use runner::collections::{VecMap, to_btree_map};
 use runner::sorting::sort;
 use runner::trace;
 use std::collections::BTreeMap;
-use std::time::{Duration, Instant, SystemTime};
+use std::time::{Duration, SystemTime};
 
 /// The NTP client and the logical clocks, by node, that steps have created.
 #[derive(Default)]
@@ -118,21 +113,15 @@ fn relation(comparison: VectorComparison) -> Relation {
         VectorComparison::HappenedAfter => Relation::After,
         VectorComparison::Concurrent => Relation::Concurrent,
         VectorComparison::Equal => Relation::Equal,
+        #[allow(unreachable_patterns, reason = "a submission may add variants")]
+        _ => panic!("`compare` returned none of the four relations"),
     }
 }
 
 impl Times for Driver {
-    fn skew(&mut self, local: Moment, remote: Moment) -> Nanos {
-        Nanos(PhysicalClock::signed_skew(system_time(local), system_time(remote)))
-    }
-
     fn drift(&mut self, rates: Vec<f64>, elapsed_ns: u64) -> Nanos {
         let drift = drifting_clock(rates).estimate_drift(Duration::from_nanos(elapsed_ns));
         Nanos(drift.as_nanos() as i128)
-    }
-
-    fn signed_drift(&mut self, rates: Vec<f64>, elapsed_ns: u64) -> Nanos {
-        Nanos(drifting_clock(rates).signed_drift(Duration::from_nanos(elapsed_ns)))
     }
 
     fn offset(&mut self, sample: Sample) -> Nanos {
@@ -147,33 +136,9 @@ impl Times for Driver {
         self.client().apply(&ntp_sample(sample));
     }
 
-    fn client_offset(&mut self) -> Nanos {
-        Nanos(self.client().offset())
-    }
-
     fn synchronized_at(&mut self, local: Moment) -> Nanos {
         let time = self.client().synchronized_at(system_time(local));
         Nanos(nanos_between(SystemTime::UNIX_EPOCH, time))
-    }
-
-    fn current_correction(&mut self) -> Option<Nanos> {
-        // The process may be suspended, or the system clock set, between two readings.
-        const ATTEMPTS: usize = 10;
-        const SLOWEST_READING: i128 = SECOND / 4;
-
-        let client = self.client();
-        for _ in 0..ATTEMPTS {
-            let start = SystemTime::now();
-            let time = client.synchronized_time();
-            let elapsed = nanos_between(start, SystemTime::now());
-
-            if (0..SLOWEST_READING).contains(&elapsed) {
-                let correction = nanos_between(start, time);
-                let rounded_seconds = (correction + SECOND / 2).div_euclid(SECOND);
-                return Some(Nanos(rounded_seconds * SECOND));
-            }
-        }
-        None
     }
 
     fn synchronized_time(&mut self) -> bool {
@@ -191,37 +156,6 @@ impl Times for Driver {
             }
         }
         false
-    }
-
-    fn resync(&mut self) -> Resync {
-        const MILLISECOND: u128 = 1_000_000;
-
-        let client = self.client();
-        let old_offset = client.offset();
-
-        let start = Instant::now();
-        let result = runner::block_on(client.sync());
-        let new_offset = client.offset();
-        let margin = start.elapsed() + Duration::from_secs(1);
-
-        let magnitude = new_offset.unsigned_abs();
-        Resync {
-            had_offset: old_offset != 0,
-            adopts_server_time: new_offset != old_offset && magnitude < margin.as_nanos(),
-            returns_offset: result.is_ok_and(|returned| returned.as_nanos().abs_diff(magnitude) <= MILLISECOND),
-        }
-    }
-
-    fn sync(&mut self, servers: u16, calls: u8) -> Vec<bool> {
-        let names = (0..servers).map(|number| format!("server-{number}"));
-        let mut client = NTPClient::new(names.collect());
-
-        let mut successes = Vec::new();
-        for _ in 0..calls {
-            let result = runner::block_on(client.sync());
-            successes.push(!matches!(result, Err(NTPError::NoServers)));
-        }
-        successes
     }
 
     fn lamport(&mut self, events: Vec<Event>) -> Vec<Stamp> {
@@ -261,16 +195,12 @@ impl Times for Driver {
         to_timestamp(first) == to_timestamp(second)
     }
 
+    fn stamp_is_less(&mut self, first: Stamp, second: Stamp) -> bool {
+        to_timestamp(first) < to_timestamp(second)
+    }
+
     fn compare_stamps(&mut self, first: Stamp, second: Stamp) -> Order {
         to_timestamp(first).cmp(&to_timestamp(second)).into()
-    }
-
-    fn order_stamps(&mut self, first: Stamp, second: Stamp) -> Option<Order> {
-        order::by_cmp(to_timestamp(first), to_timestamp(second))
-    }
-
-    fn partially_order_stamps(&mut self, first: Stamp, second: Stamp) -> Option<Order> {
-        order::by_partial_cmp(to_timestamp(first), to_timestamp(second))
     }
 
     fn lamport_time(&mut self, node: u32) -> u64 {
@@ -288,10 +218,6 @@ impl Times for Driver {
     fn lamport_receive(&mut self, node: u32, time: u64, from: u32) {
         self.lamport_clock(node)
             .receive(&LamportTimestamp { time, node_id: from });
-    }
-
-    fn vector_get(&mut self, node: u32, of: u32) -> u64 {
-        self.vector_clock(node).get(of)
     }
 
     fn vector_tick(&mut self, node: u32) {

@@ -7,8 +7,6 @@ mod formulas;
 mod lamport;
 mod ntp;
 mod physical_clocks;
-mod readings;
-mod server_time;
 mod timestamps;
 mod vector_comparison;
 mod vector_counts;

@@ -181,8 +181,6 @@ pub enum Order {
     Equal,
     /// The first timestamp is greater.
     Greater,
-    /// `partial_cmp` returned `None`.
-    Incomparable,
 }
 
 impl From<std::cmp::Ordering> for Order {
@@ -198,37 +196,20 @@ impl From<std::cmp::Ordering> for Order {
 /// The entries of a vector clock: node and count.
 pub type Entries = Vec<(u32, u64)>;
 
-/// The effect of `sync` on a client with an offset. Real clock readings are reduced to flags.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Resync {
-    /// The offset was not 0 before the call.
-    pub had_offset: bool,
-    /// The offset changed, and is within a second of 0, plus the duration of the call.
-    pub adopts_server_time: bool,
-    /// The call returned the magnitude of the new offset, to within a millisecond.
-    pub returns_offset: bool,
-}
-
-/// Renders a call of `method` on a new clock, after setting each of the drift rates.
-fn render_drift(rates: &[f64], method: &str, elapsed_ns: u64) -> String {
+/// Renders a call of `estimate_drift` on a new clock, after setting each of the drift rates.
+fn render_drift(rates: &[f64], elapsed_ns: u64) -> String {
     let mut code = "let mut clock = PhysicalClock::new(); ".to_owned();
     for ppm in rates {
         code += &format!("clock.set_drift_rate({ppm:?}); ");
     }
-    format!("{code}clock.{method}({:?})", Nanos(elapsed_ns.into()))
+    format!("{code}clock.estimate_drift({:?})", Nanos(elapsed_ns.into()))
 }
 
 runner::protocol! {
     /// Clocks of all kinds. The NTP client and the clock of each node are created on first use.
     pub trait Times {
-        /// Returns the signed skew.
-        fn skew(local: Moment, remote: Moment) -> Nanos =>
-            { format!("PhysicalClock::signed_skew({:?}, {:?})", Nanos(*local), Nanos(*remote)) };
         /// Returns the magnitude of the drift, after setting each rate in ppm.
-        fn drift(rates: Vec<f64>, elapsed_ns: u64) -> Nanos => { render_drift(rates, "estimate_drift", *elapsed_ns) };
-        /// Like `drift`, with a sign.
-        fn signed_drift(rates: Vec<f64>, elapsed_ns: u64) -> Nanos =>
-            { render_drift(rates, "signed_drift", *elapsed_ns) };
+        fn drift(rates: Vec<f64>, elapsed_ns: u64) -> Nanos => { render_drift(rates, *elapsed_ns) };
 
         /// Returns the offset of an exchange.
         fn offset(sample: Sample) -> Nanos => "{sample}.offset()";
@@ -237,20 +218,10 @@ runner::protocol! {
 
         /// Applies an exchange to the client.
         fn apply(sample: Sample) => "client.apply(&{sample});";
-        /// Returns the client's offset.
-        fn client_offset() -> Nanos => "client.offset()";
         /// Returns the client's corrected time for the time `local`.
         fn synchronized_at(local: Moment) -> Nanos => { format!("client.synchronized_at({:?})", Nanos(*local)) };
-        /// Returns how far `synchronized_time` is ahead of the system clock, rounded to seconds, or
-        /// `None` if the host is too busy to tell.
-        fn current_correction() -> Option<Nanos> => "client.synchronized_time() - SystemTime::now()";
         /// Returns whether `synchronized_time` agrees with `synchronized_at`.
         fn synchronized_time() -> bool => "client.synchronized_time() == client.synchronized_at(SystemTime::now())";
-        /// Calls `sync` on the client.
-        fn resync() -> Resync => "client.sync().await";
-        /// Returns whether each of several calls of `sync` on a new client succeeds.
-        fn sync(servers: u16, calls: u8) -> Vec<bool> =>
-            "client.sync().await.is_ok() // {calls} times, with {servers} servers";
 
         /// Returns the Lamport timestamp of each event of a history.
         fn lamport(events: Vec<Event>) -> Vec<Stamp> => { render_history(events) };
@@ -265,12 +236,10 @@ runner::protocol! {
         fn sorted(stamps: Vec<Stamp>) -> Vec<Stamp> => "let mut stamps = {stamps:?}; stamps.sort()";
         /// Compares two timestamps with `==`.
         fn stamps_are_equal(first: Stamp, second: Stamp) -> bool => "{first} == {second}";
+        /// Compares two timestamps with `<`.
+        fn stamp_is_less(first: Stamp, second: Stamp) -> bool => "{first} < {second}";
         /// Compares two timestamps with `cmp`.
         fn compare_stamps(first: Stamp, second: Stamp) -> Order => "{first}.cmp(&{second})";
-        /// Like `compare_stamps`, but returns `None` if `Ord` is not implemented.
-        fn order_stamps(first: Stamp, second: Stamp) -> Option<Order> => "{first}.cmp(&{second})";
-        /// Like `order_stamps`, with `partial_cmp`, which `<` and `sort` use.
-        fn partially_order_stamps(first: Stamp, second: Stamp) -> Option<Order> => "{first}.partial_cmp(&{second})";
 
         /// Reads the Lamport clock of `node`.
         fn lamport_time(node: u32) -> u64 => "lamport{node}.time()";
@@ -282,8 +251,6 @@ runner::protocol! {
         fn lamport_receive(node: u32, time: u64, from: u32) =>
             "lamport{node}.receive(&LamportTimestamp {{ time: {time}, node_id: {from} }});";
 
-        /// Reads an entry of the vector clock of `node`.
-        fn vector_get(node: u32, of: u32) -> u64 => "vector{node}.get({of})";
         /// Records a local event.
         fn vector_tick(node: u32) => "vector{node}.tick();";
         /// Sends a message, and returns its non-zero entries.
@@ -304,20 +271,16 @@ fn declarations(script: &[Step]) -> Vec<String> {
         const CLIENT: &str = "let mut client = NTPClient::new(vec![\"server\".to_owned()]);";
 
         match step {
-            Step::skew { .. } | Step::offset { .. } | Step::delay { .. } => vec![NOTATION.to_owned()],
+            Step::offset { .. } | Step::delay { .. } => vec![NOTATION.to_owned()],
             Step::apply { .. } | Step::synchronized_at { .. } => vec![NOTATION.to_owned(), CLIENT.to_owned()],
-            Step::client_offset { .. }
-            | Step::current_correction { .. }
-            | Step::synchronized_time { .. }
-            | Step::resync { .. } => vec![CLIENT.to_owned()],
+            Step::synchronized_time { .. } => vec![CLIENT.to_owned()],
             Step::lamport_time { node }
             | Step::lamport_tick { node }
             | Step::lamport_send { node }
             | Step::lamport_receive { node, .. } => vec![format!("let mut lamport{node} = LamportClock::new({node});")],
-            Step::vector_get { node, .. }
-            | Step::vector_tick { node }
-            | Step::vector_send { node }
-            | Step::vector_receive { node, .. } => vec![format!("let mut vector{node} = VectorClock::new({node});")],
+            Step::vector_tick { node } | Step::vector_send { node } | Step::vector_receive { node, .. } => {
+                vec![format!("let mut vector{node} = VectorClock::new({node});")]
+            }
             Step::lamport { .. } => vec!["// p0 to p3 are new Lamport clocks with the node IDs 0 to 3.".to_owned()],
             Step::vectors { .. } | Step::relations { .. } => {
                 vec!["// p0 to p3 are new vector clocks with the node IDs 0 to 3.".to_owned()]

@@ -9,7 +9,7 @@ impl LamportClock {
 }
 
 impl VectorClock {
-    pub fn get(&self, node: u32) -> u64 {
+    pub fn clock_entry(&self, node: u32) -> u64 {
         self.clock.get(&node).copied().unwrap_or(0)
     }
 }

@@ -71,7 +71,7 @@ fn final_vector_clocks(history: &[Happening]) -> Vec<VectorClock> {
 
 /// Returns the count that `clock` has for each process.
 pub(super) fn counts(clock: &VectorClock) -> Vec<u64> {
-    (0..PROCESSES).map(|node| clock.get(node)).collect()
+    (0..PROCESSES).map(|node| clock.clock_entry(node)).collect()
 }
 
 /// Records `history` for a diagram that shows the vector clock after each event.

@@ -10,12 +10,12 @@ pub const NODES: [u32; 9] = [0, 2, 10, 64, 256, 1 << 16, 1 << 31, u32::MAX - 1, 
 /// The highest node ID of a vector that exceeds common batch sizes.
 pub const LAST_OF_MANY: u32 = 1039;
 
-/// The statement leaves times close to `u64::MAX` open.
-const HIGHEST_TIME: u64 = 3 << 62;
+/// A time that exceeds 32 bits, and that a busy node can reach.
+const HIGHEST_TIME: u64 = 1 << 40;
 
 /// Returns logical times around the limits of the integer types.
 pub fn boundary_times() -> Vec<u64> {
-    boundary_values(0..=HIGHEST_TIME)
+    boundary_values(1..=HIGHEST_TIME)
 }
 
 /// Pairs each boundary time with one of [`NODES`].

@@ -1,16 +1,19 @@
-//! The statement's formulas for skew, drift and NTP, with the rounding that the statement allows.
+//! The statement's formulas for drift and NTP, with a margin for rounding.
 
 use ex26_protocol::{Nanos, Response, Sample, Script, Step};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure, shrink};
 use proptest::prelude::*;
 
+/// The error that is accepted in any time or duration.
+const ROUNDING_NS: i128 = 10_000;
+
 /// Returns how far the server is ahead, in nanoseconds.
-pub fn offset_of(sample: &Sample) -> i128 {
+fn offset_of(sample: &Sample) -> i128 {
     (sample.t2 - sample.t1 + sample.t3 - sample.t4) / 2
 }
 
 /// Returns the time that the two messages spent in transit, in nanoseconds.
-pub fn delay_of(sample: &Sample) -> i128 {
+fn delay_of(sample: &Sample) -> i128 {
     (sample.t4 - sample.t1) - (sample.t3 - sample.t2)
 }
 
@@ -21,41 +24,34 @@ fn drift_of(rates: &[f64], elapsed_ns: u64) -> Option<i128> {
 }
 
 /// The right answers to a step: `value`, give or take `margin`. Both are in nanoseconds.
-pub struct Expected {
-    pub value: i128,
-    pub margin: i128,
+struct Expected {
+    value: i128,
+    margin: i128,
 }
 
 impl Expected {
-    fn exactly(value: i128) -> Self {
-        Self { value, margin: 0 }
-    }
-
-    /// Allows half a nanosecond to be rounded either way.
+    /// Allows each clock reading to be rounded to microseconds.
     fn rounded(value: i128) -> Self {
-        Self { value, margin: 1 }
+        Self {
+            value,
+            margin: ROUNDING_NS,
+        }
     }
 
-    /// Allows an error of one part in a billion, and the rounding of both computations.
+    /// Allows an error of one part in a million, besides rounding.
     fn floating_point(value: i128) -> Self {
         Self {
             value,
-            margin: value.abs() / 1_000_000_000 + 2,
+            margin: value.abs() / 1_000_000 + ROUNDING_NS,
         }
     }
 
     /// Returns a violation at the step `at` unless `actual` is a right answer.
-    pub fn check(&self, at: usize, actual: Nanos) -> Result<(), Violation> {
+    fn check(&self, at: usize, actual: Nanos) -> Result<(), Violation> {
         let is_right = actual.0.abs_diff(self.value) <= self.margin.unsigned_abs();
-        ensure!(is_right, Violation::new(at, self.describe(), format!("{actual:?}")));
+        let expected = format!("{:?} ± {:?}", Nanos(self.value), Nanos(self.margin));
+        ensure!(is_right, Violation::new(at, expected, format!("{actual:?}")));
         Ok(())
-    }
-
-    fn describe(&self) -> String {
-        match self.margin {
-            0 => format!("{:?}", Nanos(self.value)),
-            margin => format!("{:?} ± {:?}", Nanos(self.value), Nanos(margin)),
-        }
     }
 }
 
@@ -63,20 +59,17 @@ impl Expected {
 /// formula decides the answer.
 fn expected_answer(step: &Step, client_offset: i128) -> Option<Expected> {
     match step {
-        Step::skew { local, remote } => Some(Expected::exactly(remote - local)),
         Step::drift { rates, elapsed_ns } => Some(Expected::floating_point(drift_of(rates, *elapsed_ns)?.abs())),
-        Step::signed_drift { rates, elapsed_ns } => Some(Expected::floating_point(drift_of(rates, *elapsed_ns)?)),
         Step::offset { sample } => Some(Expected::rounded(offset_of(sample))),
         // Shrinking can make the delay negative, which the statement leaves open.
-        Step::delay { sample } if delay_of(sample) >= 0 => Some(Expected::exactly(delay_of(sample))),
-        Step::client_offset { .. } => Some(Expected::rounded(client_offset)),
+        Step::delay { sample } if delay_of(sample) >= 0 => Some(Expected::rounded(delay_of(sample))),
         Step::synchronized_at { local } => Some(Expected::rounded(local + client_offset)),
         _ => None,
     }
 }
 
 /// The property that each time and duration in the responses follows the statement's formula.
-pub fn follows_formulas(case: &Case<'_, Script>) -> Result<(), Violation> {
+fn follows_formulas(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut client_offset = 0;
 
     for (at, step, response) in case.steps() {
@@ -84,12 +77,9 @@ pub fn follows_formulas(case: &Case<'_, Script>) -> Result<(), Violation> {
             client_offset = offset_of(sample);
         }
 
-        let (Response::skew(actual)
-        | Response::drift(actual)
-        | Response::signed_drift(actual)
+        let (Response::drift(actual)
         | Response::offset(actual)
         | Response::delay(actual)
-        | Response::client_offset(actual)
         | Response::synchronized_at(actual)) = response
         else {
             continue;

@@ -9,7 +9,7 @@ use proptest::{collection::vec, prelude::*};
 use crate::judge::causality::{HISTORIES, History, histories};
 use crate::judge::extremes::{times, times_and_nodes};
 
-/// R7: `tick` and `send` add 1, and `receive` sets the time to the larger of both times plus 1.
+/// R4: `tick` and `send` add 1, and `receive` sets the time to the larger of both times plus 1.
 pub fn lamport_clock_advances_on_tick_send_and_receive(property: &mut PropertyRunner<Script>) -> Verdict {
     property
         .cases(HISTORIES)
@@ -50,14 +50,14 @@ fn follows_lamports_rules(case: &Case<'_, Script>) -> Result<(), Violation> {
     Ok(())
 }
 
-/// R8: if one event happened before another, its Lamport time is smaller.
+/// R5: if one event happened before another, its Lamport time is smaller.
 pub fn lamport_times_respect_happened_before(property: &mut PropertyRunner<Script>) -> Verdict {
     let verdict = property
         .cases(HISTORIES)
         .forall(histories(lamport), causes_have_smaller_times);
 
-    // No `send` returns the time 0, and only a restart puts a clock behind its own message.
-    let may_panic = [[lamport_receive(0, 0, 1)], [lamport_receive(0, 1, 0)]];
+    // Only a restart puts a clock behind its own message.
+    let may_panic = [[lamport_receive(0, 1, 0)]];
     verdict.and_then(|| {
         property.tolerating_panics(&may_panic, |property| {
             property
@@ -111,7 +111,7 @@ fn unusual_message_is_mishandled() -> Vec<Vec<Step>> {
     for (time, node) in times_and_nodes() {
         let extreme = lamport_receive(node, time, 1);
         let repeated = extreme.clone();
-        let old = lamport_receive(node, 0, 3);
+        let old = lamport_receive(node, 1, 3);
         // These two are ahead of the clock, because each round of the loop below adds only 3.
         let just_ahead = lamport_receive(node, time + 9, 3);
         let own = lamport_receive(node, time + 50, node);

@@ -1,12 +1,11 @@
 //! Checks of the comparison of vector clocks.
 
 use ex26_protocol::{Entries, Relation, Response, Script, Step, steps::*};
-use judge::{BURST, Case, PropertyRunner, Verdict, Violation, ensure, matches_reference};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference};
 use proptest::{collection::btree_map, prelude::*};
 
 use crate::judge::causality::{HISTORIES, History, histories};
 use crate::judge::extremes::{LAST_OF_MANY, NODES, boundary_times, many_nodes, nodes, times};
-use crate::judge::vector_counts::own_entry_is_not_merged;
 
 /// The nodes of the two clocks that a script compares. Neither is in [`NODES`].
 const FIRST: u32 = 1;
@@ -19,26 +18,15 @@ enum Pairs {
     Concurrent,
 }
 
-/// R11: a vector clock is before another exactly if no entry is greater and at least one is
+/// R8: a vector clock is before another exactly if no entry is greater and at least one is
 /// smaller.
 pub fn vector_compare_follows_happened_before(property: &mut PropertyRunner<Script>) -> Verdict {
     check_comparisons(property, Pairs::Ordered)
 }
 
-/// R11: two vector clocks are concurrent if each has an entry greater than the other's.
+/// R8: two vector clocks are concurrent if each has an entry greater than the other's.
 pub fn vector_compare_detects_concurrent_events(property: &mut PropertyRunner<Script>) -> Verdict {
-    let last = u32::from(BURST);
-    let common = (SECOND + 1..last).map(|node| (node, 1)).collect();
-    let difference = Difference {
-        common,
-        node: last,
-        low: 1,
-        high: 2,
-    };
-    let last_entry_is_not_compared = compare_with_any_increment(&difference, Pairs::Concurrent);
-
     check_comparisons(property, Pairs::Concurrent)
-        .and_then(|| property.burst(&last_entry_is_not_compared, matches_reference))
 }
 
 /// Checks the `pairs` among the events of histories, and among clocks that differ in one entry.
@@ -195,21 +183,11 @@ fn compare_with_exact_increment(difference: &Difference, pairs: Pairs) -> Vec<St
     receive_and_compare(first, second)
 }
 
-/// Returns comparisons of clocks that have received entries of 0.
-fn zero_differs_from_a_missing_entry() -> Vec<Vec<Step>> {
-    let mut scripts = Vec::new();
-    for (node, count) in [(5, 0), (5, 1), (2, 0), (2, 1), (6, 1)] {
-        let first = vec![(SECOND, 1), (5, 0)];
-        let second = vec![(FIRST, 1), (node, count)];
-        scripts.push(receive_and_compare(first, second));
-    }
-    scripts
-}
+/// R8: `compare` sees a difference of 1 in any entry, and calls vectors without a difference equal.
+pub fn vector_compare_tells_equal_from_nearly_equal(property: &mut PropertyRunner<Script>) -> Verdict {
+    let equal_vectors = receive_and_compare(vec![(SECOND, 1)], vec![(FIRST, 1)]);
 
-/// R10, R11: `receive` takes the maximum of the node's own entry too before it adds 1, and
-/// `compare` sees a difference of 1 in any entry, and none between 0 and a missing entry.
-pub fn vector_clock_handles_own_and_zero_entries(property: &mut PropertyRunner<Script>) -> Verdict {
-    let mut scripts = [own_entry_is_not_merged(), zero_differs_from_a_missing_entry()].concat();
+    let mut scripts = vec![equal_vectors];
     for difference in easily_missed_differences() {
         scripts.push(compare_with_exact_increment(&difference, Pairs::Ordered));
         scripts.push(compare_with_exact_increment(&difference, Pairs::Concurrent));

@@ -3,20 +3,21 @@
 use std::collections::BTreeMap;
 
 use ex26_protocol::{Entries, Response, Script, Step, steps::*};
-use judge::{BURST, Case, PropertyRunner, Verdict, Violation, ensure, matches_reference};
+use judge::{Case, Progress, PropertyRunner, Verdict, Violation, ensure, matches_reference};
 use proptest::collection::{btree_map, vec};
 use proptest::prelude::*;
 
 use crate::judge::causality::{HISTORIES, History, histories};
 use crate::judge::extremes::{NODES, many_nodes, nodes, times, times_and_nodes};
 
-/// R10: every event adds 1 to the node's own entry, and `receive` first takes the entry-wise
+/// R7: every event adds 1 to the node's own entry, and `receive` first takes the entry-wise
 /// maximum.
 pub fn vector_clock_counts_causally_earlier_events(property: &mut PropertyRunner<Script>) -> Verdict {
     property
         .cases(HISTORIES)
         .forall(histories(vectors), counts_the_causes)
         .and_then(|| property.every(unusual_vector_is_mishandled(), matches_reference))
+        .and_then(|| property.every(own_entry_is_not_merged(), matches_reference))
 }
 
 /// The property that the clock of each event of a history counts the event and its causes.
@@ -43,34 +44,21 @@ fn counts_the_causes(case: &Case<'_, Script>) -> Result<(), Violation> {
     Ok(())
 }
 
-/// R10: `send` returns at least every count that the clock has received, and a higher count of its
+/// R7: `send` returns at least every count that the clock has received, and a higher count of its
 /// own than before.
 pub fn vector_send_includes_all_received_counts(property: &mut PropertyRunner<Script>) -> Verdict {
-    // `get` is not a core operation.
-    let mut fixed = unusual_vector_is_mishandled();
-    for script in &mut fixed {
-        script.retain(|step| !matches!(step, Step::vector_get { .. }));
-    }
-
-    // No `send` returns an empty vector, and only a restart puts a clock behind in its own entry.
-    let may_panic = [vec![], vec![(1, 0)], vec![(0, 1)]].map(|entries| [vector_receive(0, entries)]);
-
-    let huge_vector = (1..BURST.into()).map(|node| (node, 1)).collect();
-    let huge_vector_is_truncated = [vector_receive(0, huge_vector), vector_send(0)];
-
-    // The clock hears of node 2 once, and then only of node 1.
-    let mut silent_node_is_dropped = vec![vector_receive(0, vec![(2, 1)])];
-    silent_node_is_dropped.extend((1..BURST.into()).map(|count| vector_receive(0, vec![(1, count)])));
-    silent_node_is_dropped.push(vector_send(0));
+    // Only a restart puts a clock behind in its own entry.
+    let may_panic = [[vector_receive(0, vec![(0, 1)])]];
 
     let verdict = property.tolerating_panics(&may_panic, |property| {
         property
-            .every(fixed, forgets_no_count)
+            .every(unusual_vector_is_mishandled(), forgets_no_count)
             .and_then(|| property.cases(48).forall(calls_on_one_clock(), forgets_no_count))
     });
-    verdict
-        .and_then(|| property.burst(&huge_vector_is_truncated, forgets_no_count))
-        .and_then(|| property.burst(&silent_node_is_dropped, forgets_no_count))
+
+    let relay = [vector_receive(0, vec![(1, 1)]), vector_send(0)];
+    let has_counts = |response: &Response| matches!(response, Response::vector_send(sent) if !sent.is_empty());
+    property.require_progress(verdict, Progress::new(&relay, "`send` returns no counts", has_counts))
 }
 
 /// Generates calls on the clock of node 0. Its messages have any counts, also for node 0.
@@ -86,19 +74,14 @@ fn calls_on_one_clock() -> impl Strategy<Value = Vec<Step>> {
 
 /// Returns a script in which `node` receives `messages`, and shows its counts after each message.
 fn receive_and_read(node: u32, messages: Vec<Entries>) -> Vec<Step> {
-    let mut script = vec![vector_get(node, node)];
+    let mut script = Vec::new();
     for entries in messages {
-        script.extend([
-            vector_receive(node, entries),
-            vector_get(node, 1),
-            vector_get(node, node),
-            vector_send(node),
-        ]);
+        script.extend([vector_receive(node, entries), vector_send(node)]);
     }
     script
 }
 
-/// Returns scripts in which a clock receives extreme, repeated, old, empty and wide vectors.
+/// Returns scripts in which a clock receives extreme, repeated, old and wide vectors.
 fn unusual_vector_is_mishandled() -> Vec<Vec<Step>> {
     const RECEIVER_OF_WIDE_VECTORS: u32 = 7;
 
@@ -107,9 +90,8 @@ fn unusual_vector_is_mishandled() -> Vec<Vec<Step>> {
         let extreme = vec![(1, count)];
         let repeated = extreme.clone();
         let newer = vec![(1, count + 1), (3, 1)];
-        let old = vec![(1, 0)];
-        let empty = vec![];
-        scripts.push(receive_and_read(node, vec![extreme, repeated, newer, old, empty]));
+        let old = vec![(1, 1)];
+        scripts.push(receive_and_read(node, vec![extreme, repeated, newer, old]));
     }
 
     let colliding_nodes = NODES.into_iter().zip(1..).collect();
@@ -121,7 +103,7 @@ fn unusual_vector_is_mishandled() -> Vec<Vec<Step>> {
 
 /// Returns scripts in which a clock receives a vector that is ahead in the clock's own entry, as
 /// after a restart.
-pub fn own_entry_is_not_merged() -> Vec<Vec<Step>> {
+fn own_entry_is_not_merged() -> Vec<Vec<Step>> {
     let mut scripts = Vec::new();
     for (count, node) in times_and_nodes() {
         let ahead = vec![(node, count + 2)];

@@ -4,14 +4,18 @@ use std::time::{Duration, SystemTime};
 
 use thiserror::Error;
 
-use crate::physical::ahead;
-
-/// Why a clock could not be set.
+/// Why a clock could not be set. The simulated server always answers, so there is no variant.
 #[derive(Debug, Clone, PartialEq, Eq, Error)]
-pub enum NTPError {
-    /// No server is configured.
-    #[error("no server is configured")]
-    NoServers,
+pub enum NTPError {}
+
+/// How far `remote` is ahead of `local`, in nanoseconds; negative if it is behind.
+fn ahead(local: SystemTime, remote: SystemTime) -> i128 {
+    // The cast is lossless: a `Duration` in nanoseconds fits in 94 bits.
+    let nanos = |duration: Duration| duration.as_nanos() as i128;
+    match remote.duration_since(local) {
+        Ok(ahead) => nanos(ahead),
+        Err(behind) => -nanos(behind.duration()),
+    }
 }
 
 /// Converts the absolute value of `nanos` to a duration, saturating at `u64::MAX` nanoseconds.
@@ -53,7 +57,6 @@ impl NTPSample {
 /// A client that tracks its clock's offset from an NTP server.
 #[derive(Debug, Clone)]
 pub struct NTPClient {
-    servers: Vec<String>,
     /// How far the servers are ahead, in nanoseconds.
     offset: i128,
 }
@@ -61,15 +64,15 @@ pub struct NTPClient {
 impl NTPClient {
     /// Creates a client with an offset of zero.
     #[must_use]
-    pub fn new(servers: Vec<String>) -> Self {
-        Self { servers, offset: 0 }
+    pub fn new(_servers: Vec<String>) -> Self {
+        Self { offset: 0 }
     }
 
     /// Queries a server, stores the offset and returns its absolute value.
     ///
     /// # Errors
     ///
-    /// Fails if no server is configured.
+    /// Never fails, because the server is simulated.
     pub async fn sync(&mut self) -> Result<Duration, NTPError> {
         let sample = self.query_server().await?;
         self.apply(&sample);
@@ -79,12 +82,6 @@ impl NTPClient {
     /// Stores the offset measured by `sample`.
     pub fn apply(&mut self, sample: &NTPSample) {
         self.offset = sample.offset();
-    }
-
-    /// How far the server is ahead, in nanoseconds, by the last sample; 0 before the first.
-    #[must_use]
-    pub fn offset(&self) -> i128 {
-        self.offset
     }
 
     /// The server's time now.
@@ -108,9 +105,6 @@ impl NTPClient {
     /// Simulates an exchange with a server. There is no network, so all timestamps come from the
     /// local clock.
     async fn query_server(&self) -> Result<NTPSample, NTPError> {
-        if self.servers.is_empty() {
-            return Err(NTPError::NoServers);
-        }
         let t1 = SystemTime::now();
         let t2 = SystemTime::now();
         Ok(NTPSample {

@@ -34,7 +34,7 @@ impl VectorClock {
 
     /// Returns the number of events observed from `node`.
     #[must_use]
-    pub fn get(&self, node: u32) -> u64 {
+    pub fn clock_entry(&self, node: u32) -> u64 {
         self.count(node)
     }
 

@@ -31,23 +31,9 @@ impl PhysicalClock {
         todo!()
     }
 
-    /// Returns how far the remote clock is ahead, in nanoseconds; negative if it is behind.
-    #[must_use]
-    pub fn signed_skew(local: SystemTime, remote: SystemTime) -> i128 {
-        let _ = (local, remote);
-        todo!()
-    }
-
     /// Returns the magnitude of the drift over `elapsed`.
     #[must_use]
     pub fn estimate_drift(&self, elapsed: Duration) -> Duration {
-        let _ = elapsed;
-        todo!()
-    }
-
-    /// Returns the signed drift in nanoseconds.
-    #[must_use]
-    pub fn signed_drift(&self, elapsed: Duration) -> i128 {
         let _ = elapsed;
         todo!()
     }
@@ -59,39 +45,9 @@ impl PhysicalClock {
     }
 }
 
-/// An exchange with a server: two readings of each clock.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct NTPSample {
-    /// The time the request is sent, on the client's clock.
-    pub t1: SystemTime,
-    /// The time the request arrives, on the server's clock.
-    pub t2: SystemTime,
-    /// The time the reply is sent, on the server's clock.
-    pub t3: SystemTime,
-    /// The time the reply arrives, on the client's clock.
-    pub t4: SystemTime,
-}
-
-impl NTPSample {
-    /// Returns how far the server is ahead, in nanoseconds.
-    #[must_use]
-    pub fn offset(&self) -> i128 {
-        todo!()
-    }
-
-    /// Returns the time spent in transit.
-    #[must_use]
-    pub fn delay(&self) -> Duration {
-        todo!()
-    }
-}
-
 /// The reason a clock could not be synchronized.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum NTPError {
-    /// There is no server to query.
-    NoServers,
-}
+pub enum NTPError {}
 
 /// A client that synchronizes with a server.
 pub struct NTPClient {}
@@ -105,22 +61,7 @@ impl NTPClient {
     }
 
     /// Queries a server, adopts its time and returns the magnitude of the offset.
-    ///
-    /// # Errors
-    /// Fails if there is no server.
     pub async fn sync(&mut self) -> Result<Duration, NTPError> {
-        todo!()
-    }
-
-    /// Adopts the server's time from an exchange.
-    pub fn apply(&mut self, sample: &NTPSample) {
-        let _ = sample;
-        todo!()
-    }
-
-    /// Returns the offset of the last exchange, in nanoseconds.
-    #[must_use]
-    pub fn offset(&self) -> i128 {
         todo!()
     }
 
@@ -129,17 +70,12 @@ impl NTPClient {
     pub fn synchronized_time(&self) -> SystemTime {
         todo!()
     }
-
-    /// Returns the server's time when the local clock reads `local`.
-    #[must_use]
-    pub fn synchronized_at(&self, local: SystemTime) -> SystemTime {
-        let _ = local;
-        todo!()
-    }
 }
 
 /// A Lamport clock.
-pub struct LamportClock {}
+pub struct LamportClock {
+    counter: u64,
+}
 
 impl LamportClock {
     /// Creates a clock at 0.
@@ -152,7 +88,7 @@ impl LamportClock {
     /// Returns the time of the last event.
     #[must_use]
     pub fn time(&self) -> u64 {
-        todo!()
+        self.counter
     }
 
     /// Records a local event and returns its time.
@@ -178,7 +114,7 @@ impl LamportClock {
     }
 }
 
-/// The time and node of an event. Implement or derive the ordering (`Ord`) yourself.
+/// The time and node of an event.
 #[derive(Debug, Clone, Copy)]
 pub struct LamportTimestamp {
     /// The time.
@@ -188,8 +124,9 @@ pub struct LamportTimestamp {
 }
 
 /// A vector clock.
-#[derive(Clone)]
-pub struct VectorClock {}
+pub struct VectorClock {
+    clock: HashMap<u32, u64>,
+}
 
 impl VectorClock {
     /// Creates the clock of a node with no events.
@@ -201,9 +138,8 @@ impl VectorClock {
 
     /// Returns the number of known events of a node.
     #[must_use]
-    pub fn get(&self, node: u32) -> u64 {
-        let _ = node;
-        todo!()
+    pub fn clock_entry(&self, node: u32) -> u64 {
+        self.clock.get(&node).copied().unwrap_or(0)
     }
 
     /// Records a local event.
@@ -241,4 +177,49 @@ pub enum VectorComparison {
     Concurrent,
     /// They are the same event.
     Equal,
+}
+
+// Optional extensions: you may leave the rest of this file as it is, or delete it. Another
+// extension is `Ord` for `LamportTimestamp`.
+
+/// An exchange with a server: two readings of each clock.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct NTPSample {
+    /// The time the request is sent, on the client's clock.
+    pub t1: SystemTime,
+    /// The time the request arrives, on the server's clock.
+    pub t2: SystemTime,
+    /// The time the reply is sent, on the server's clock.
+    pub t3: SystemTime,
+    /// The time the reply arrives, on the client's clock.
+    pub t4: SystemTime,
+}
+
+impl NTPSample {
+    /// Returns how far the server is ahead, in nanoseconds.
+    #[must_use]
+    pub fn offset(&self) -> i128 {
+        todo!()
+    }
+
+    /// Returns the time spent in transit.
+    #[must_use]
+    pub fn delay(&self) -> Duration {
+        todo!()
+    }
+}
+
+impl NTPClient {
+    /// Adopts the server's time from an exchange.
+    pub fn apply(&mut self, sample: &NTPSample) {
+        let _ = sample;
+        todo!()
+    }
+
+    /// Returns the server's time when the local clock reads `local`.
+    #[must_use]
+    pub fn synchronized_at(&self, local: SystemTime) -> SystemTime {
+        let _ = local;
+        todo!()
+    }
 }

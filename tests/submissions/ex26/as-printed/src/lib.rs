@@ -8,12 +8,6 @@ pub struct PhysicalClock {
     rate: f64,
 }
 
-impl Default for PhysicalClock {
-    fn default() -> Self {
-        Self::new()
-    }
-}
-
 impl PhysicalClock {
     /// Without drift.
     pub fn new() -> Self {
@@ -37,49 +31,14 @@ impl PhysicalClock {
         }
     }
 
-    /// The distance again.
-    pub fn signed_skew(local: SystemTime, remote: SystemTime) -> i128 {
-        Self::distance(local, remote).as_nanos() as i128
-    }
-
     /// How far it drifts.
     pub fn estimate_drift(&self, elapsed: Duration) -> Duration {
         Duration::from_secs_f64((elapsed.as_secs_f64() * (self.rate / 1_000_000.0)).abs())
     }
 
-    /// The same.
-    pub fn signed_drift(&self, elapsed: Duration) -> i128 {
-        self.estimate_drift(elapsed).as_nanos() as i128
-    }
-
     /// Its rate.
     pub fn set_drift_rate(&mut self, ppm: f64) {
         self.rate = ppm;
-    }
-}
-
-/// An exchange.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct NTPSample {
-    /// Sent.
-    pub t1: SystemTime,
-    /// Arrived.
-    pub t2: SystemTime,
-    /// Answered.
-    pub t3: SystemTime,
-    /// Heard.
-    pub t4: SystemTime,
-}
-
-impl NTPSample {
-    /// Half a round trip.
-    pub fn offset(&self) -> i128 {
-        self.delay().as_nanos() as i128 / 2
-    }
-
-    /// A round trip.
-    pub fn delay(&self) -> Duration {
-        self.t4.duration_since(self.t1).unwrap_or_default()
     }
 }
 
@@ -113,24 +72,9 @@ impl NTPClient {
         Ok(self.offset)
     }
 
-    /// Takes a sample over.
-    pub fn apply(&mut self, sample: &NTPSample) {
-        self.offset = sample.delay() / 2;
-    }
-
-    /// The offset.
-    pub fn offset(&self) -> i128 {
-        self.offset.as_nanos() as i128
-    }
-
     /// Now.
     pub fn synchronized_time(&self) -> SystemTime {
         SystemTime::now() + self.offset
-    }
-
-    /// Then.
-    pub fn synchronized_at(&self, local: SystemTime) -> SystemTime {
-        local + self.offset
     }
 }
 
@@ -144,11 +88,6 @@ impl LamportClock {
     /// At 0.
     pub fn new(node_id: u32) -> Self {
         Self { counter: 0, node_id }
-    }
-
-    /// The counter.
-    pub fn time(&self) -> u64 {
-        self.counter
     }
 
     /// An event.
@@ -187,7 +126,6 @@ pub struct LamportTimestamp {
 }
 
 /// A vector clock.
-#[derive(Clone)]
 pub struct VectorClock {
     clock: HashMap<u32, u64>,
     node_id: u32,
@@ -203,7 +141,7 @@ impl VectorClock {
     }
 
     /// An entry.
-    pub fn get(&self, node: u32) -> u64 {
+    fn get(&self, node: u32) -> u64 {
         *self.clock.get(&node).unwrap_or(&0)
     }
 

@@ -42,22 +42,12 @@ impl PhysicalClock {
 
     /// The distance.
     pub fn calculate_skew(&self, remote_time: SystemTime) -> Duration {
-        duration(Self::signed_skew(self.wall_time(), remote_time))
-    }
-
-    /// The difference.
-    pub fn signed_skew(local: SystemTime, remote: SystemTime) -> i128 {
-        nanos(remote) - nanos(local)
+        duration(nanos(remote_time) - nanos(self.wall_time()))
     }
 
     /// The distance that it drifts.
     pub fn estimate_drift(&self, elapsed: Duration) -> Duration {
-        duration(self.signed_drift(elapsed))
-    }
-
-    /// The difference that it drifts.
-    pub fn signed_drift(&self, elapsed: Duration) -> i128 {
-        elapsed.as_nanos() as i128 * self.rate / 1_000_000_000_000_000
+        duration(elapsed.as_nanos() as i128 * self.rate / 1_000_000_000_000_000)
     }
 
     /// Its rate.
@@ -236,7 +226,7 @@ impl VectorClock {
     }
 
     /// The count of a node.
-    pub fn get(&self, node: u32) -> u64 {
+    pub fn clock_entry(&self, node: u32) -> u64 {
         self.counts
             .binary_search_by_key(&node, |count| count.0)
             .map_or(0, |at| self.counts[at].1)
@@ -251,7 +241,7 @@ impl VectorClock {
 
     /// Counts.
     pub fn tick(&mut self) {
-        self.raise(self.node_id, self.get(self.node_id) + 1);
+        self.raise(self.node_id, self.clock_entry(self.node_id) + 1);
     }
 
     /// Counts and tells all.
@@ -267,7 +257,7 @@ impl VectorClock {
     }
 
     fn is_within(&self, other: &VectorClock) -> bool {
-        self.counts.iter().all(|(node, time)| *time <= other.get(*node))
+        self.counts.iter().all(|(node, time)| *time <= other.clock_entry(*node))
     }
 
     /// By inclusion both ways.
