@@ -16,7 +16,7 @@ from playwright.sync_api import sync_playwright
 # Students s000 to s295 get these samples. Equal sources are graded once.
 EX00 = ["perfect"] * 130 + ["searches-a-list"] * 80 + ["merge-forgets-local-tick"] * 40
 EX00 += ["does-nothing"] * 26 + ["does-not-compile"] * 20
-EX26 = {0: "perfect", 1: "as-printed"}
+EX26 = {0: "perfect", 1: "hollow"}
 MARKUP_NAME = "<i>Zoé</i> & Example"
 
 
@@ -134,7 +134,7 @@ class Pages(unittest.TestCase):
         links = self.page.eval_on_selector_all("a", "links => links.map(link => decodeURI(link.pathname))")
         self.assertEqual([link for link in links if not Path(link).is_file()], [])
         self.follow("[data-id=s001] td:last-child a")
-        self.assertIn("signed_skew_is_remote_minus_local", self.page.inner_text(":target"))
+        self.assertIn("lamport_times_respect_happened_before", self.page.inner_text(":target"))
 
     def test_attention_comes_first_and_links_to_the_student(self):
         self.assertEqual(self.texts("h2")[0], "Needs attention")

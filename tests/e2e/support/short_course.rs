@@ -24,8 +24,27 @@ const HIDDEN: [&str; 6] = [
     "equality_agrees_with_the_counters",
 ];
 
-/// The budgets to keep, for cases that measure them.
+/// The IDs of the budgets, for cases that measure them.
 const BUDGETS: [&str; 2] = ["merge-time", "compare-allocations"];
+
+/// The declarations of [`BUDGETS`], which replace the budgets of ex00.
+const BUDGET_TABLES: &str = r#"
+[[budget]]
+id = "merge-time"
+requirement = "R9"
+workload = "merge"
+kind = "time"
+size = 1024
+limit = 4.0
+
+[[budget]]
+id = "compare-allocations"
+requirement = "R9"
+workload = "compare"
+kind = "allocations"
+size = 1024
+limit = 16.0
+"#;
 
 /// Low limits, so that hangs end quickly. The memory limit must be reachable within the CPU limit:
 /// a fresh virtual machine can take 0.3 s to fault in 128 MiB.
@@ -71,18 +90,9 @@ fn rewrite(path: &Path, edit: impl Fn(&str) -> String) {
 }
 
 fn settings(text: &str, budgets: bool) -> String {
-    let (head, rest) = text.split_once("[[budget]]").expect("it has budgets");
     // The invariants name checks that this course leaves out.
-    let (head, _) = head.split_once("[[invariant]]").expect("it has invariants");
-    let measured = rest.split("[[budget]]").filter(|budget| {
-        budgets
-            && BUDGETS
-                .iter()
-                .any(|id| budget.contains(&format!("id = \"{id}\"")))
-    });
-    let measured: String = measured
-        .map(|budget| format!("[[budget]]{budget}\n"))
-        .collect();
+    let (head, _) = text.split_once("[[invariant]]").expect("it has invariants");
+    let measured = if budgets { BUDGET_TABLES } else { "" };
     format!("{head}{measured}\n{LIMITS}")
 }
 

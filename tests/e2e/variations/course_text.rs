@@ -80,7 +80,7 @@ fn a_private_field_stands_in_for_its_accessor() {
     );
     assert_eq!(
         count(&result, &["passed", "inconclusive"]),
-        33,
+        22,
         "{result:#}"
     );
 }

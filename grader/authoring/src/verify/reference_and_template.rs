@@ -214,7 +214,7 @@ mod tests {
         let course = moulinette_course::testing::built_in_course();
         let catalog = Catalog::read(&course, &["ex00".parse().unwrap()]).unwrap();
         let package = catalog.packages.values().next().unwrap();
-        let budget: CheckId = "budget/merge-time".parse().unwrap();
+        let budget: CheckId = "budget/merge-growth".parse().unwrap();
         let case = template_case(&course, package, vec![budget.clone()]).unwrap();
         let judge = |of_budget| {
             let mut checks = Vec::new();
@@ -233,6 +233,6 @@ mod tests {
 
         assert!(case.scope.contains(&budget));
         assert_eq!(judge(Verdict::Failed), [""; 0]);
-        assert!(judge(Verdict::Passed)[0].contains("passes `budget/merge-time`, and no mutant"));
+        assert!(judge(Verdict::Passed)[0].contains("passes `budget/merge-growth`, and no mutant"));
     }
 }

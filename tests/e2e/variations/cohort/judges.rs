@@ -49,7 +49,7 @@ fn judge_is_optimised_from_40_uploads_and_gives_the_same_verdicts() {
         checks
     };
 
-    site.submit("ada", &source("as-printed"));
+    site.submit("ada", &source("hollow"));
     for number in 2..40 {
         site.submit(&format!("example-{number}"), &broken(number));
     }
