@@ -12,21 +12,19 @@ mod log;
 mod machines;
 mod membership;
 mod metrics;
-mod network;
 mod replies;
 mod requests;
-mod single;
 mod snapshots;
 mod takeover;
 
-use std::ops::Bound;
 use std::time::Duration;
 
-use ex13::{MemStorage, Request};
+use ex13::{MemStorage, RaftNode, Request};
 use ex13_protocol::{
-    AppliedState, Completed, Contents, InvalidConfig, LogEnds, LogPositions, Metrics, NO_SNAPSHOTS, Node, Op, Record,
-    Reply, RpcOutcome, Slot, StoredVote, TimedAction, UninitializedNode, valid_voters,
+    AppliedState, Completed, Contents, LogEnds, LogPositions, Metrics, NO_SNAPSHOTS, Node, Op, Record, Reply, Slot,
+    StoredVote, TimedAction, valid_voters,
 };
+use openraft::Config;
 use runner::aio::{Call, Flavor, Runtime};
 use runner::schedule::{Raced, Schedule};
 use runner::trace;
@@ -47,7 +45,6 @@ pub struct Driver {
     storage: MemStorage,
     positions: LogPositions,
     machines: machines::Machines,
-    peers: network::Peers,
     cluster: Option<cluster::Cluster>,
     // Declared last because the other fields may need it while they are dropped.
     runtime: Runtime,
@@ -59,7 +56,6 @@ impl Default for Driver {
             storage: MemStorage::new(),
             positions: LogPositions::default(),
             machines: machines::Machines::default(),
-            peers: network::Peers::default(),
             cluster: None,
             runtime: Runtime::new(Flavor::Paused),
         }
@@ -78,26 +74,6 @@ impl Driver {
 }
 
 impl Node for Driver {
-    fn append_to_log(&mut self, term: u64, ops: Vec<Op>) -> bool {
-        log::append_to_log(self, term, ops)
-    }
-
-    fn delete_conflict_logs(&mut self, count: u8) -> bool {
-        log::delete_conflict_logs(self, count)
-    }
-
-    fn get_log_state(&mut self) -> LogEnds {
-        log::get_log_state(self)
-    }
-
-    fn try_get_log_entries(&mut self, from: u64, to: u64) -> Vec<Record> {
-        log::try_get_log_entries(self, from, to)
-    }
-
-    fn clone_entry(&mut self, term: u64, index: u64, op: Op) -> Record {
-        entries::clone_entry(term, index, op)
-    }
-
     fn append(&mut self, term: u64, node: u64, ops: Vec<Op>) -> bool {
         log::append(self, term, node, ops)
     }
@@ -159,28 +135,8 @@ impl Node for Driver {
         self.runtime.block_on(self.machines.abandon_transfer(machine));
     }
 
-    fn current_snapshot(&mut self, machine: Slot) -> Option<AppliedState> {
-        self.runtime.block_on(self.machines.current_snapshot(machine))
-    }
-
     fn reopen(&mut self, machine: Slot) -> AppliedState {
         self.runtime.block_on(self.machines.reopen(machine))
-    }
-
-    fn call(&mut self, from: u8, to: u8, term: u64) -> RpcOutcome {
-        network::call(self, from, to, term)
-    }
-
-    fn cut(&mut self, node: u64) {
-        network::cut(self, node);
-    }
-
-    fn reconnect(&mut self, node: u64) {
-        network::reconnect(self, node);
-    }
-
-    fn halt(&mut self, node: u8) {
-        network::halt(self, node);
     }
 
     fn start_cluster(&mut self, size: u8, snapshot_interval: u8) {
@@ -189,28 +145,12 @@ impl Node for Driver {
         self.cluster = Some(self.runtime.block_on(starting));
     }
 
-    fn lone(&mut self, id: u64) -> Metrics {
-        self.runtime.block_on(single::lone(id))
-    }
-
-    fn lone_write(&mut self, key: String, value: Vec<u8>) -> Vec<Reply> {
-        self.runtime.block_on(single::lone_write(&key, value))
-    }
-
-    fn uninitialized(&mut self, id: u64) -> UninitializedNode {
-        self.runtime.block_on(single::uninitialized(id))
-    }
-
-    fn configure(&mut self) -> bool {
-        self.runtime.block_on(single::configure())
-    }
-
-    fn misconfigure(&mut self, config: InvalidConfig) -> bool {
-        self.runtime.block_on(single::misconfigure(config))
-    }
-
-    fn ask_stopped(&mut self) -> Vec<Reply> {
-        self.runtime.block_on(single::ask_stopped())
+    fn lone(&mut self, id: u8, extra_ms: u16) -> bool {
+        self.runtime.block_on(async {
+            let node = replies::set_up("new", RaftNode::new(id.into(), Config::default())).await;
+            tokio::time::sleep(Duration::from_millis(500 + u64::from(extra_ms))).await;
+            node.is_leader()
+        })
     }
 
     fn set(&mut self, key: String, value: Vec<u8>) -> Reply {
@@ -256,9 +196,9 @@ impl Node for Driver {
         self.in_cluster(async |cluster| cluster.reboot().await)
     }
 
-    fn idle(&mut self) {
+    fn idle(&mut self, millis: u16) {
         trace::note("time passes");
-        self.runtime.advance(IDLE_TIME);
+        self.runtime.advance(Duration::from_millis(millis.into()));
     }
 
     fn get_isolated(&mut self, key: String) -> Reply {
@@ -301,20 +241,8 @@ impl Node for Driver {
         self.in_cluster(async |cluster| cluster.change_at_follower().await)
     }
 
-    fn change_to_nobody(&mut self) -> bool {
-        self.in_cluster(async |cluster| cluster.change_to_nobody().await)
-    }
-
-    fn initialize_again(&mut self) -> Reply {
-        self.in_cluster(async |cluster| cluster.initialize_again().await)
-    }
-
     fn purged(&mut self) -> Vec<bool> {
         self.in_cluster(async |cluster| cluster.purged().await)
-    }
-
-    fn votes_kept(&mut self) -> Vec<bool> {
-        self.in_cluster(async |cluster| cluster.votes_kept().await)
     }
 
     fn node_metrics(&mut self) -> Vec<Metrics> {
@@ -327,11 +255,6 @@ impl Node for Driver {
 
     fn together(&mut self, programs: Vec<Vec<TimedAction>>) -> Vec<Call<Completed>> {
         concurrency::together(self, programs)
-    }
-
-    fn isolate_leader(&mut self) {
-        trace::note("the leader is isolated");
-        self.in_cluster(async |cluster| cluster.isolate_leader().await);
     }
 
     fn delete_at_follower(&mut self, key: String) -> Reply {
@@ -350,24 +273,12 @@ impl Node for Driver {
         traced("n1", "Get a", reply)
     }
 
-    fn start_misconfigured(&mut self, config: InvalidConfig) -> bool {
-        self.runtime.block_on(single::start_misconfigured(config))
-    }
-
     fn start_at_zero(&mut self) {
         self.positions.starts_at_zero = true;
     }
 
     fn purge_beyond(&mut self, gap: u64) -> bool {
         log::purge_beyond(self, gap)
-    }
-
-    fn entries_after(&mut self, index: u64) -> Vec<Record> {
-        log::entries_in(self, (Bound::Excluded(index), Bound::Unbounded))
-    }
-
-    fn entries_through(&mut self, index: u64) -> Vec<Record> {
-        log::entries_in(self, (Bound::Unbounded, Bound::Included(index)))
     }
 
     fn fetch_snapshot(&mut self, machine: Slot, snapshot: Slot) -> Option<AppliedState> {
@@ -380,21 +291,6 @@ impl Node for Driver {
 
     fn build_during_apply(&mut self, schedule: Schedule) -> Raced<Option<Contents>> {
         snapshots::build_during_apply(self, schedule)
-    }
-
-    fn replicate(&mut self, from: u64, to: u64) -> [RpcOutcome; 2] {
-        network::replicate(self, from, to)
-    }
-
-    fn replace_node(&mut self, node: u8) {
-        network::halt(self, node);
-        network::erase(self, node);
-        network::start(self, node);
-    }
-
-    fn restart_node(&mut self, node: u8) {
-        network::halt(self, node);
-        network::start(self, node);
     }
 
     fn reported_voters(&mut self) -> Vec<u64> {

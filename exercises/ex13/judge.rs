@@ -1,6 +1,6 @@
 //! The hidden checks of EX13: a key-value store on openraft.
 //!
-//! Scripts exercise the storage, the state machine, the network or a whole cluster. The exact rules
+//! Scripts exercise the storage, the state machine or a whole cluster. The exact rules
 //! are compared with the reference. Critical checks use the modules of `model`, which accept every
 //! answer that loses no data. Each fixed script is named after the mistake that it catches.
 //!
@@ -16,7 +16,6 @@ mod log;
 mod membership;
 mod metrics;
 mod model;
-mod network;
 mod restart;
 mod single;
 mod snapshots;
@@ -38,8 +37,6 @@ const MANY: usize = 1100;
 const LONG_KEY: usize = 300;
 /// The length of a value that a `u16` cannot count.
 const LONG_VALUE: usize = 66_000;
-/// A term that does not fit in 32 bits or in an `f64`.
-const LARGE_TERM: u64 = (1 << 53) + 1;
 
 /// Requires that every response of `case` satisfies `is_right`. `expected` describes a right
 /// response to the student.

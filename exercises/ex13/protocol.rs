@@ -1,4 +1,4 @@
-//! The protocol of EX13: a storage, state machines, a network and whole clusters.
+//! The protocol of EX13: a storage, state machines and whole clusters.
 //!
 //! A script has one storage, numbered state machines and one cluster. Log positions are relative to
 //! the ends of the log, so that shrunk scripts stay valid. At most one node of a cluster is *away*
@@ -17,19 +17,19 @@ pub const LEADER: u8 = 0;
 pub const NO_SNAPSHOTS: u8 = 0;
 /// The nodes of a cluster have IDs from 1 to this number.
 pub const MAX_NODES: u8 = 5;
+/// A node that was removed from the voters comes back as a new node, whose ID is this much higher.
+pub const ID_STEP: u64 = 10;
 /// The ID of the node that `add_unreachable` adds.
 pub const UNREACHABLE: u64 = 9;
 /// The number of keys that `fill` writes in turn.
 pub const FILLED_KEYS: u8 = 10;
-/// The proposing node of an entry in the course's view of the log, which names no node.
-pub const NO_PROPOSER: u64 = 0;
 
 /// The ID of a log entry.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct EntryId {
     /// The term.
     pub term: u64,
-    /// The proposing node, or [`NO_PROPOSER`].
+    /// The proposing node.
     pub node: u64,
     /// The index.
     pub index: u64,
@@ -143,21 +143,6 @@ pub struct AppliedState {
     pub membership_index: Option<u64>,
 }
 
-/// The outcome of a call between nodes.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub enum RpcOutcome {
-    /// The vote was given.
-    Granted,
-    /// The vote was refused.
-    Refused,
-    /// A call other than `vote` was answered.
-    Replied,
-    /// The call returned `Unreachable` or stayed unanswered.
-    Unreachable,
-    /// An immediate `Network` or `Timeout` error, after which openraft retries without a pause.
-    ImmediateRetryError,
-}
-
 /// The roles of a node.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Role {
@@ -190,30 +175,6 @@ pub struct Metrics {
     pub is_leader: bool,
     /// The result of `current_leader`.
     pub current_leader: Option<u64>,
-}
-
-/// The answers of a node that belongs to no cluster.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct UninitializedNode {
-    /// The node's metrics.
-    pub metrics: Metrics,
-    /// The reply to a write.
-    pub write: Reply,
-    /// The reply to a read.
-    pub read: Reply,
-}
-
-/// A configuration that cannot work.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub enum InvalidConfig {
-    /// The shortest election timeout is longer than the longest.
-    MinElectionTimeoutAboveMax,
-    /// The shortest and longest election timeouts are equal.
-    EqualElectionTimeouts,
-    /// The heartbeat interval is longer than the election timeout.
-    HeartbeatAboveElectionTimeout,
-    /// No entry fits into a message.
-    ZeroMaxPayloadEntries,
 }
 
 /// A delayed action of a concurrent task.
@@ -375,27 +336,17 @@ fn node_name(node: u8) -> String {
 }
 
 runner::protocol! {
-    /// A storage, state machines, a network, clusters.
+    /// A storage, state machines and clusters.
     pub trait Node {
-        /// Appends entries with the course's method.
-        fn append_to_log(term: u64, ops: Vec<Op>) -> bool => "storage.append_to_log(entries(/* term */ {term}, {ops:?})).await";
-        /// Deletes the last `count` entries by the course's method.
-        fn delete_conflict_logs(count: u8) -> bool => "storage.delete_conflict_logs(id_from_end({count})).await";
-        /// The ends of the log by the course's method.
-        fn get_log_state() -> LogEnds => "storage.get_log_state().await";
-        /// Reads entries by the course's method.
-        fn try_get_log_entries(from: u64, to: u64) -> Vec<Record> => "storage.try_get_log_entries({from}..{to}).await";
-        /// Returns the clone of an entry.
-        fn clone_entry(term: u64, index: u64, op: Op) -> Record => "Entry {{ log_id: LogId {{ term: {term}, index: {index} }}, payload: /* {op:?} */ }}.clone()";
-        /// Appends entries by the library's trait.
+        /// Appends entries.
         fn append(term: u64, node: u64, ops: Vec<Op>) -> bool => "RaftLogStorageExt::blocking_append(&mut storage, entries(/* term */ {term}, /* node */ {node}, {ops:?})).await";
-        /// Removes the last `count` entries by the library's trait.
+        /// Removes the last `count` entries.
         fn truncate(count: u8) -> bool => "RaftLogStorage::truncate(&mut storage, id_from_end({count})).await";
-        /// Purges the first `count` entries by the library's trait.
+        /// Purges the first `count` entries.
         fn purge(count: u8) -> bool => "RaftLogStorage::purge(&mut storage, id_from_start({count})).await";
-        /// The ends of the log by the library's trait.
+        /// The ends of the log.
         fn ends() -> LogEnds => "RaftLogStorage::get_log_state(&mut storage).await";
-        /// Reads entries by the library's trait.
+        /// Reads entries.
         fn read(from: u64, to: u64) -> Vec<Record> => "RaftLogReader::try_get_log_entries(&mut storage, {from}..={to}).await";
         /// Reads entries through the reader that replication uses.
         fn read_with_reader(from: u64) -> Vec<Record> => "storage.get_log_reader().await.try_get_log_entries({from}..).await";
@@ -404,7 +355,7 @@ runner::protocol! {
         /// The vote last saved.
         fn read_vote() -> Option<StoredVote> => "storage.read_vote().await";
 
-        /// Applies the next entries of the log.
+        /// Appends entries to the machine's storage, and applies them.
         fn apply(machine: Slot, ops: Vec<Op>) -> Vec<Reply> => "m{machine}.apply(entries({ops:?})).await";
         /// Reads a key of a machine.
         fn value(machine: Slot, key: String) -> Option<Vec<u8>> => "m{machine}.get({key:?}).await";
@@ -418,37 +369,14 @@ runner::protocol! {
         fn install_during_build(machine: Slot, snapshot: Slot) -> bool => "let mut builder = m{machine}.get_snapshot_builder().await; m{machine}.install_snapshot(&s{snapshot}.meta, copy(&s{snapshot})).await; builder.build_snapshot().await";
         /// Begins to receive a snapshot that never arrives.
         fn abandon_transfer(machine: Slot) => "drop(m{machine}.begin_receiving_snapshot().await);";
-        /// The machine's last snapshot.
-        fn current_snapshot(machine: Slot) -> Option<AppliedState> => "m{machine}.get_current_snapshot().await";
         /// Opens a machine again on its storage, and applies the entries that the machine lacks.
         fn reopen(machine: Slot) -> AppliedState => "m{machine} = KvStateMachine::open(&storage_of_m{machine}).await; m{machine}.apply(later entries)";
-
-        /// Node `from` asks node `to` for its vote. Nodes 1 to 3 run, without a cluster. A stopped
-        /// node calls nobody.
-        fn call(from: u8, to: u8, term: u64) -> RpcOutcome => "router.connect({from}).new_client({to}, ..).await.vote(of_term({term}), ..).await";
-        /// Cuts a node off.
-        fn cut(node: u64) => "router.isolate({node});";
-        /// Ends the isolation of a node.
-        fn reconnect(node: u64) => "router.reconnect({node});";
-        /// Stops a node.
-        fn halt(node: u8) => "node{node}.shutdown().await;";
 
         /// Starts a cluster of nodes 1 to `size`. Each node takes a snapshot every
         /// `snapshot_interval` entries, unless that is [`NO_SNAPSHOTS`].
         fn start_cluster(size: u8, snapshot_interval: u8) => { format!("let cluster = start_cluster(/* nodes */ 1..={size}, {}).await;", snapshot_policy(*snapshot_interval)) };
-        /// Creates a node with `new` and returns its metrics once it leads.
-        fn lone(id: u64) -> Metrics => "let node = RaftNode::new({id}, Config::default()).await?; wait_for_leader(); node.metrics()";
-        /// Writes at a node made by `new`, and reads the key there and at an unrelated node.
-        fn lone_write(key: String, value: Vec<u8>) -> Vec<Reply> => "[node.client_write(set({key:?}, {value:?})), node.client_read({key:?}), another_node.client_read({key:?})]";
-        /// Starts a node outside any cluster. Returns its metrics and its answers to a write and a
-        /// read.
-        fn uninitialized(id: u64) -> UninitializedNode => "let node = RaftNode::start({id}, ..).await?; sleep(3 s); (node.metrics(), node.client_write(..), node.client_read(..))";
-        /// Whether the default configuration is accepted.
-        fn configure() -> bool => "RaftNode::new(1, Config::default()).await.is_ok()";
-        /// Whether a configuration that cannot work is accepted.
-        fn misconfigure(config: InvalidConfig) -> bool => "RaftNode::new(1, {config:?}).await.is_ok()";
-        /// Returns the answers of a stopped node to a write and a read.
-        fn ask_stopped() -> Vec<Reply> => "node.shutdown().await?; [node.client_write(..), node.client_read(..)]";
+        /// Creates a node with `new`, and returns whether the node leads after 500 ms and `extra_ms`.
+        fn lone(id: u8, extra_ms: u16) -> bool => "let node = RaftNode::new({id}, Config::default()).await?; sleep(500 ms + {extra_ms} ms); node.is_leader()";
 
         /// A client writes, at the leader.
         fn set(key: String, value: Vec<u8>) -> Reply => "leader.client_write(set({key:?}, {value:?})).await";
@@ -466,8 +394,8 @@ runner::protocol! {
         fn rejoin() -> bool => "reconnect_or_restart(absent_node); cluster_has_a_leader()";
         /// Stops all nodes and starts them again on their storages.
         fn reboot() -> bool => "for node in cluster {{ shutdown(node); start(node, its_storage) }}";
-        /// Lets three seconds pass without a request.
-        fn idle() => "sleep(Duration::from_secs(3)).await;";
+        /// Lets time pass without a request.
+        fn idle(millis: u16) => "sleep(Duration::from_millis({millis})).await;";
         /// A read at the isolated node.
         fn get_isolated(key: String) -> Reply => "isolated.client_read({key:?}).await";
         /// A write at the isolated node.
@@ -478,26 +406,18 @@ runner::protocol! {
         fn set_at_follower(key: String, value: Vec<u8>) -> Reply => "follower.client_write(set({key:?}, {value:?})).await";
         /// A read at a node that follows.
         fn get_at_follower(key: String) -> Reply => "follower.client_read({key:?}).await";
-        /// Changes the voters, and stops the nodes that were removed.
-        fn change(voters: Vec<u8>) -> Reply => { format!("leader.change_membership(vec!{:?}).await", valid_voters(voters)) };
+        /// Changes the voters, and isolates the nodes that were removed.
+        fn change(voters: Vec<u8>) -> Reply => { format!("leader.change_membership(vec!{:?} /* + {ID_STEP} for each earlier removal of a node */).await", valid_voters(voters)) };
         /// Asks a node that follows to change the voters to the nodes there are.
         fn change_at_follower() -> Reply => "follower.change_membership(members).await";
-        /// Asks for no voters at all.
-        fn change_to_nobody() -> bool => "leader.change_membership(vec![]).await.is_ok()";
-        /// Initializes the cluster once more.
-        fn initialize_again() -> Reply => "leader.initialize(members).await";
         /// Whether each node's log was purged.
         fn purged() -> Vec<bool> => "for storage in cluster {{ storage.get_log_state().await?.last_purged_log_id.is_some() }}";
-        /// Whether each node's storage holds a vote of the term in its metrics.
-        fn votes_kept() -> Vec<bool> => "for node in cluster {{ storage.read_vote().await?.term == node.metrics().current_term }}";
         /// Returns the metrics of the reachable nodes once the cluster is idle.
         fn node_metrics() -> Vec<Metrics> => "for node in cluster {{ node.metrics() }}";
         /// Returns the metrics of the isolated node after three seconds.
         fn isolated_metrics() -> Option<Metrics> => "sleep(3 s); isolated.metrics()";
         /// Runs tasks at the same time, in a cluster of three of their own.
         fn together(programs: Vec<Vec<TimedAction>>) -> Vec<Call<Completed>> => "run_at_the_same_time({programs:?});";
-        /// Isolates the leader without waiting for an election.
-        fn isolate_leader() => "router.isolate(leader);";
         /// A deletion at a follower.
         fn delete_at_follower(key: String) -> Reply => "follower.client_write(delete({key:?})).await";
         /// Whether each running node's metrics give the last index in its storage.
@@ -505,17 +425,11 @@ runner::protocol! {
         /// Reads at a new leader that holds `writes` entries of its predecessor but has not applied
         /// them.
         fn get_at_new_leader(writes: u8) -> Reply => "storage1.append(/* from leader 3, which then fails: a = [1] to [{writes}] */); start(node2); start(node1); wait_until_node1_leads(); node1.client_read(\"a\").await";
-        /// Whether `start` accepts an invalid configuration.
-        fn start_misconfigured(config: InvalidConfig) -> bool => "RaftNode::start(1, {config:?}, ..).await.is_ok()";
 
         /// Makes 0 the index of the first entry.
         fn start_at_zero() => "// The log starts at index 0.";
         /// Purges beyond the last entry, as openraft does after installing a snapshot.
         fn purge_beyond(gap: u64) -> bool => "RaftLogStorage::purge(&mut storage, id_after_end({gap})).await";
-        /// Reads a range with an excluded start by the course's method.
-        fn entries_after(index: u64) -> Vec<Record> => "storage.try_get_log_entries((Excluded({index}), Unbounded)).await";
-        /// Reads a range with an included end by the course's method.
-        fn entries_through(index: u64) -> Vec<Record> => "storage.try_get_log_entries(..={index}).await";
         /// Keeps the machine's current snapshot, if any, for a later installation.
         fn fetch_snapshot(machine: Slot, snapshot: Slot) -> Option<AppliedState> => "let s{snapshot} = m{machine}.get_current_snapshot().await;";
         /// Applies an entry between creating a builder and using it. Returns the snapshot's index
@@ -523,12 +437,6 @@ runner::protocol! {
         fn build_after_apply() -> Contents => "m.apply(1: a = [1]); let builder = m.get_snapshot_builder(); m.apply(2: a = [2]); builder.build_snapshot()";
         /// Builds a snapshot while an entry is applied. The first result describes the snapshot.
         fn build_during_apply(schedule: Schedule) -> Raced<Option<Contents>> => "m.apply(1: a = [1]); let builder = m.get_snapshot_builder(); race(|| builder.build_snapshot(), || m.apply(2: a = [2]))";
-        /// Sends a heartbeat and the first chunk of a snapshot.
-        fn replicate(from: u64, to: u64) -> [RpcOutcome; 2] => "let client = router.connect({from}).new_client({to}, ..).await; [client.append_entries(..), client.install_snapshot(..)]";
-        /// Stops a node and starts it on empty storage.
-        fn replace_node(node: u8) => "node{node}.shutdown().await; node{node} = RaftNode::start({node}, .., MemStorage::new()).await?;";
-        /// Stops a node and starts it on its storage.
-        fn restart_node(node: u8) => "node{node}.shutdown().await; node{node} = RaftNode::start({node}, .., storage{node}.clone()).await?;";
         /// The sorted voters in the leader's metrics.
         fn reported_voters() -> Vec<u64> => "leader.metrics().membership";
         /// Asks to add a voter that runs but is isolated.

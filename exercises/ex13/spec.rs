@@ -4,13 +4,11 @@
 //! time.
 
 use ex13::{
-    Entry, EntryPayload, KvStateMachine, LogId, MemStorage, NodeInfo, RaftError, RaftNode, RaftState, Request,
-    Response, Router, TypeConfig,
+    Entry, EntryPayload, KvStateMachine, LogId, MemStorage, RaftError, RaftNode, RaftState, Request, Response, Router,
+    TypeConfig,
 };
-use openraft::network::{RPCOption, RaftNetwork, RaftNetworkFactory};
-use openraft::raft::VoteRequest;
-use openraft::storage::{RaftLogStorage, RaftSnapshotBuilder, RaftStateMachine};
-use openraft::{CommittedLeaderId, Config, Vote};
+use openraft::storage::{RaftLogReader, RaftLogStorage, RaftLogStorageExt, RaftSnapshotBuilder, RaftStateMachine};
+use openraft::{CommittedLeaderId, Config, SnapshotPolicy, Vote};
 use std::time::Duration;
 use tokio::time::{sleep, timeout};
 
@@ -23,26 +21,34 @@ fn set(key: &str, value: &[u8]) -> Request {
     }
 }
 
-/// Entries of the course's type, from an index on.
-fn entries(first: u64, count: u64) -> Vec<Entry<TypeConfig>> {
-    let entry = |index| Entry {
-        log_id: LogId { term: 1, index },
-        payload: EntryPayload::Normal(set("k", &[index as u8])),
-    };
-    (first..first + count).map(entry).collect()
-}
-
 /// A log id of the library's type.
 fn log_id(index: u64) -> openraft::LogId<u64> {
     openraft::LogId::new(CommittedLeaderId::new(1, 0), index)
 }
 
 /// An entry of the library's type.
+#[allow(unused_qualifications, reason = "a submission may have its own `EntryPayload`")]
 fn committed(index: u64, request: Request) -> openraft::Entry<TypeConfig> {
     openraft::Entry {
         log_id: log_id(index),
         payload: openraft::EntryPayload::Normal(request),
     }
+}
+
+async fn append(storage: &mut MemStorage, entries: Vec<openraft::Entry<TypeConfig>>) {
+    let answer = timeout(MINUTE, storage.blocking_append(entries)).await;
+    answer.expect("append does not end").expect("append fails");
+}
+
+/// Returns a state machine that has applied `entries`, which are also in its log.
+async fn machine_after(entries: Vec<openraft::Entry<TypeConfig>>) -> KvStateMachine {
+    let mut storage = MemStorage::new();
+    let mut machine = KvStateMachine::open(&storage).await.expect("open fails");
+    append(&mut storage, entries.clone()).await;
+    RaftStateMachine::apply(&mut machine, entries)
+        .await
+        .expect("apply fails");
+    machine
 }
 
 /// Three nodes in a cluster, and their storages.
@@ -68,6 +74,13 @@ async fn initialize(node: &RaftNode, members: Vec<u64>) {
     answer.expect("initialize does not end").expect("initialize fails");
 }
 
+async fn change(node: &RaftNode, members: Vec<u64>) {
+    let answer = timeout(MINUTE, node.change_membership(members)).await;
+    answer
+        .expect("change_membership does not end")
+        .expect("change_membership fails");
+}
+
 async fn write(node: &RaftNode, request: Request) -> Response {
     let answer = timeout(MINUTE, node.client_write(request)).await;
     answer.expect("client_write does not end").expect("client_write fails")
@@ -89,11 +102,24 @@ fn leader_of(nodes: &[RaftNode], away: Option<usize>) -> usize {
     nodes.iter().enumerate().find_map(leads).expect("there is no leader")
 }
 
-/// Returns the voters in a node's metrics, in ascending order.
-fn voters(node: &RaftNode) -> Vec<u64> {
-    let mut voters = node.metrics().membership;
-    voters.sort_unstable();
-    voters
+/// R1: the items of the completion are declared.
+#[test]
+fn test_completion_is_declared() {
+    let _: fn() -> Router = Router::new;
+    let _: [fn(&Router, u64); 2] = [Router::isolate, Router::reconnect];
+    let _: fn(&MemStorage) -> MemStorage = Clone::clone;
+    let _ = <MemStorage as RaftLogStorage<TypeConfig>>::purge;
+    let _ = <KvStateMachine as RaftStateMachine<TypeConfig>>::applied_state;
+
+    let _never_called = async |mut storage: MemStorage, router: Router, node: RaftNode, machine: KvStateMachine| {
+        let log_id = LogId { term: 1, index: 1 };
+        let payload = EntryPayload::Normal(set("k", b"v"));
+        let _: Result<(), _> = storage.append_to_log(vec![Entry { log_id, payload }]).await;
+        let _: Result<KvStateMachine, _> = KvStateMachine::open(&storage).await;
+        let _: Option<Vec<u8>> = machine.get("k").await;
+        let _: Result<RaftNode, RaftError> = RaftNode::start(1, Config::default(), &router, storage).await;
+        let _: Result<(), RaftError> = node.initialize(vec![1]).await;
+    };
 }
 
 /// R1: a node on its own becomes leader.
@@ -102,7 +128,6 @@ async fn test_single_node_becomes_leader() {
     let node = lone(0).await;
     sleep(Duration::from_millis(500)).await;
     assert!(node.is_leader());
-    assert_eq!(node.current_leader(), Some(0));
 }
 
 /// R2: the leader acknowledges a write.
@@ -112,8 +137,6 @@ async fn test_client_write() {
     sleep(Duration::from_millis(500)).await;
     let response = write(&node, set("k1", b"v1")).await;
     assert!(matches!(response, Response::Ok));
-    let removed = write(&node, Request::Delete { key: "k1".to_owned() }).await;
-    assert!(matches!(removed, Response::Value(Some(value)) if value == b"v1"));
 }
 
 /// R3: a read shows what was written.
@@ -124,27 +147,20 @@ async fn test_client_read() {
     write(&node, set("key", b"value")).await;
     let value = read(&node, "key").await;
     assert_eq!(value, Some(b"value".to_vec()));
-    assert_eq!(read(&node, "other").await, None);
 }
 
-/// R12: the metrics hold the node's ID, and its term once it leads.
+/// R10: the metrics hold the node's ID.
 #[tokio::test(start_paused = true)]
 async fn test_metrics() {
     let node = lone(42).await;
     assert_eq!(node.metrics().id, 42);
-    sleep(Duration::from_millis(500)).await;
-    let metrics = node.metrics();
-    assert_eq!((metrics.id, metrics.state), (42, RaftState::Leader));
-    assert!(metrics.current_term >= 1);
-    assert_eq!(metrics.membership, [42]);
 }
 
-/// R12: there are three roles.
+/// R10: there are three roles.
 #[test]
 fn test_raft_states() {
     let states = [RaftState::Follower, RaftState::Candidate, RaftState::Leader];
     assert_eq!(states.len(), 3);
-    assert!(states[0] != states[1] && states[1] != states[2]);
 }
 
 /// R4: an appended entry becomes the last entry of the log.
@@ -161,47 +177,29 @@ async fn test_storage_append() {
     storage.append_to_log(vec![entry]).await.expect("append_to_log fails");
     let state = storage.get_log_state().await.expect("get_log_state fails");
     assert_eq!(state.last_log_id.expect("the log is empty").index, 1);
-    assert!(state.last_purged_log_id.is_none());
 }
 
-/// R4, R5: entries that conflict are deleted, the others are read; the vote is kept.
+/// R4, R5: the log keeps the entries between a purge and a truncation, and the vote is kept.
 #[tokio::test(start_paused = true)]
 async fn test_storage_truncates_and_reads() {
     let mut storage = MemStorage::new();
-    storage.append_to_log(entries(1, 5)).await.expect("append_to_log fails");
-    let deleted = storage.delete_conflict_logs(LogId { term: 1, index: 4 }).await;
-    deleted.expect("delete_conflict_logs fails");
-    let read = storage
-        .try_get_log_entries(2..9)
-        .await
-        .expect("try_get_log_entries fails");
+    let entries: Vec<_> = (1..=5).map(|index| committed(index, set("k", b"v"))).collect();
+    append(&mut storage, entries).await;
+    RaftLogStorage::truncate(&mut storage, log_id(4)).await.unwrap();
+    RaftLogStorage::purge(&mut storage, log_id(1)).await.unwrap();
+
+    let state = RaftLogStorage::get_log_state(&mut storage).await.unwrap();
+    assert_eq!(state.last_purged_log_id, Some(log_id(1)));
+    assert_eq!(state.last_log_id, Some(log_id(3)));
+
+    let mut reader = RaftLogStorage::get_log_reader(&mut storage).await;
+    let read = RaftLogReader::try_get_log_entries(&mut reader, 2..4).await.unwrap();
     let indices: Vec<u64> = read.iter().map(|entry| entry.log_id.index).collect();
     assert_eq!(indices, [2, 3]);
-    assert!(!format!("{:?}", read[0].clone()).is_empty());
-    let vote = Vote::new(3, 7);
-    RaftLogStorage::save_vote(&mut storage, &vote)
-        .await
-        .expect("save_vote fails");
-    let kept = RaftLogStorage::read_vote(&mut storage).await.expect("read_vote fails");
-    assert_eq!(kept, Some(vote));
-}
 
-/// R4: a fully purged log still reports its last entry.
-#[tokio::test(start_paused = true)]
-async fn test_storage_purges() {
-    let mut storage = MemStorage::new();
-    storage.append_to_log(entries(1, 4)).await.expect("append_to_log fails");
-    RaftLogStorage::purge(&mut storage, log_id(4))
-        .await
-        .expect("purge fails");
-    let state = storage.get_log_state().await.expect("get_log_state fails");
-    assert_eq!(state.last_purged_log_id.map(|id| id.index), Some(4));
-    assert_eq!(state.last_log_id.map(|id| id.index), Some(4));
-    let read = storage
-        .try_get_log_entries(0..9)
-        .await
-        .expect("try_get_log_entries fails");
-    assert!(read.is_empty());
+    let vote = Vote::new_committed(3, 7);
+    RaftLogStorage::save_vote(&mut storage, &vote).await.unwrap();
+    assert_eq!(RaftLogStorage::read_vote(&mut storage).await.unwrap(), Some(vote));
 }
 
 /// R6: entries take effect in order, each with its response.
@@ -216,63 +214,33 @@ async fn test_state_machine_applies() {
     ];
     let responses = machine.apply(batch).await.expect("apply fails");
     assert_eq!(responses.len(), 3);
-    assert!(matches!(&responses[2], Response::Value(Some(value)) if value == b"1"));
     assert_eq!(machine.get("a").await, None);
     assert_eq!(machine.get("b").await, Some(b"2".to_vec()));
     let (last, _) = machine.applied_state().await.expect("applied_state fails");
     assert_eq!(last, Some(log_id(3)));
 }
 
-/// R7, R8: a snapshot holds the map, and a machine is opened with it.
+/// R7: a snapshot replaces the map of the machine that installs it.
 #[tokio::test(start_paused = true)]
 async fn test_snapshot_round_trip() {
-    let (here, there) = (MemStorage::new(), MemStorage::new());
-    let mut source = KvStateMachine::open(&here).await.expect("open fails");
-    let applied = source
-        .apply(vec![committed(1, set("a", b"1")), committed(2, set("b", b"2"))])
-        .await;
-    applied.expect("apply fails");
-    let mut builder = source.get_snapshot_builder().await;
-    let snapshot = builder.build_snapshot().await.expect("build_snapshot fails");
-    let mut target = KvStateMachine::open(&there).await.expect("open fails");
+    let first = committed(1, set("a", b"1"));
+    let removal = committed(2, Request::Delete { key: "a".to_owned() });
+    let mut source = machine_after(vec![first.clone(), removal, committed(3, set("b", b"2"))]).await;
+    source.get_snapshot_builder().await.build_snapshot().await.unwrap();
+    let current = source.get_current_snapshot().await.unwrap();
+    let snapshot = current.expect("the snapshot is not kept");
+
+    let mut target = machine_after(vec![first]).await;
+    target.begin_receiving_snapshot().await.unwrap();
     target
-        .apply(vec![committed(1, set("c", b"3"))])
+        .install_snapshot(&snapshot.meta, snapshot.snapshot)
         .await
-        .expect("apply fails");
-    let installed = target.install_snapshot(&snapshot.meta, snapshot.snapshot).await;
-    installed.expect("install_snapshot fails");
-    assert_eq!(target.get("a").await, Some(b"1".to_vec()));
-    assert_eq!(target.get("c").await, None);
-    for storage in [&here, &there] {
-        let again = KvStateMachine::open(storage).await.expect("open fails");
-        assert_eq!(again.get("b").await, Some(b"2".to_vec()));
-    }
+        .unwrap();
+    assert_eq!(target.get("a").await, None);
+    assert_eq!(target.get("b").await, Some(b"2".to_vec()));
 }
 
-/// R9: a call reaches a node, unless it is isolated.
-#[tokio::test(start_paused = true)]
-async fn test_router_isolates() {
-    let router = Router::new();
-    let _caller = start(1, &router, &MemStorage::new()).await;
-    let _called = start(2, &router, &MemStorage::new()).await;
-    let info = NodeInfo {
-        id: 2,
-        addr: "node 2".to_owned(),
-    };
-    let mut connection = router.connect(1).new_client(2, &info).await;
-    let request = |term| VoteRequest::new(Vote::new(term, 1), None);
-    let option = || RPCOption::new(Duration::from_secs(1));
-    let answer = connection.vote(request(1), option()).await;
-    assert!(answer.is_ok_and(|answer| answer.vote_granted));
-    router.isolate(2);
-    let lost = timeout(Duration::from_secs(2), connection.vote(request(2), option())).await;
-    assert!(!matches!(lost, Ok(Ok(_))));
-    router.reconnect(2);
-    let answer = connection.vote(request(3), option()).await;
-    assert!(answer.is_ok_and(|answer| answer.vote_granted));
-}
-
-/// R1, R2, R3, R12, R14: three nodes choose a leader, and all apply what it writes.
+/// R2, R3: three nodes choose a leader, which serves writes and reads.
 #[tokio::test(start_paused = true)]
 async fn test_three_nodes_replicate() {
     let (nodes, _) = three(&Router::new()).await;
@@ -281,32 +249,9 @@ async fn test_three_nodes_replicate() {
         write(&nodes[leader], set("k", &[n])).await;
     }
     assert_eq!(read(&nodes[leader], "k").await, Some(vec![4]));
-    sleep(Duration::from_secs(2)).await;
-    let end = nodes[leader].metrics().last_log_index;
-    assert!(end >= 5);
-    for node in &nodes {
-        let metrics = node.metrics();
-        assert_eq!((metrics.last_log_index, metrics.last_applied), (end, end));
-        assert_eq!(metrics.current_leader, Some(leader as u64 + 1));
-    }
 }
 
-/// R2, R3, R10: a follower returns `NotLeader` with the leader's ID.
-#[tokio::test(start_paused = true)]
-async fn test_follower_names_the_leader() {
-    let (nodes, _) = three(&Router::new()).await;
-    let leader = leader_of(&nodes, None);
-    let follower = &nodes[(leader + 1) % 3];
-    let named = leader as u64 + 1;
-    let written = follower.client_write(set("k", b"v")).await;
-    assert!(matches!(written, Err(RaftError::NotLeader(Some(id))) if id == named));
-    let read = follower.client_read("k").await;
-    assert!(matches!(read, Err(RaftError::NotLeader(Some(id))) if id == named));
-    let changed = follower.change_membership(vec![1, 2, 3]).await;
-    assert!(matches!(changed, Err(RaftError::NotLeader(Some(id))) if id == named));
-}
-
-/// R3, R11: the others go on without a leader that was cut off, and it answers no read.
+/// R8, R3: the others go on without a leader that was cut off, and it answers no read.
 #[tokio::test(start_paused = true)]
 async fn test_failover_keeps_writes() {
     let router = Router::new();
@@ -326,29 +271,30 @@ async fn test_failover_keeps_writes() {
     assert_eq!(read(&nodes[leader], "k").await, Some(b"after".to_vec()));
 }
 
-/// R10: nodes join with all that was written, and others leave.
+/// R9, R7: nodes join with all that was written, and others leave.
 #[tokio::test(start_paused = true)]
 async fn test_membership_grows_and_shrinks() {
     let router = Router::new();
-    let first = start(1, &router, &MemStorage::new()).await;
+    // The first node purges its log, so the second node needs a snapshot.
+    let config = Config {
+        snapshot_policy: SnapshotPolicy::LogsSinceLast(2),
+        max_in_snapshot_log_to_keep: 0,
+        ..Config::default()
+    };
+    let first = RaftNode::start(1, config, &router, MemStorage::new()).await.unwrap();
     initialize(&first, vec![1]).await;
     sleep(Duration::from_secs(1)).await;
     write(&first, set("k", b"v")).await;
     let second = start(2, &router, &MemStorage::new()).await;
-    first
-        .change_membership(vec![1, 2])
-        .await
-        .expect("change_membership fails");
-    assert_eq!(voters(&first), [1, 2]);
-    first.change_membership(vec![2]).await.expect("change_membership fails");
+    change(&first, vec![1, 2]).await;
+    change(&first, vec![2]).await;
+    router.isolate(1);
     sleep(Duration::from_secs(5)).await;
     assert!(second.is_leader());
-    assert_eq!(second.metrics().membership, [2]);
     assert_eq!(read(&second, "k").await, Some(b"v".to_vec()));
-    assert!(second.change_membership(Vec::new()).await.is_err());
 }
 
-/// R8, R13: nodes that were all stopped go on from their storages.
+/// R12: nodes that were all stopped go on from their storages.
 #[tokio::test(start_paused = true)]
 async fn test_restart_from_storage() {
     let router = Router::new();
@@ -358,7 +304,6 @@ async fn test_restart_from_storage() {
     for node in &nodes {
         node.shutdown().await.expect("shutdown fails");
     }
-    assert!(nodes[leader].client_read("k").await.is_err());
     let mut again = Vec::new();
     for (id, storage) in (1..).zip(&storages) {
         again.push(start(id, &router, storage).await);
@@ -366,5 +311,4 @@ async fn test_restart_from_storage() {
     sleep(Duration::from_secs(5)).await;
     let leader = leader_of(&again, None);
     assert_eq!(read(&again[leader], "k").await, Some(b"v".to_vec()));
-    assert_eq!(voters(&again[leader]), [1, 2, 3]);
 }

@@ -1,6 +1,7 @@
 //! The workload of the budget: a log that grows one entry at a time.
 
-use ex13::{Entry, EntryPayload, LogId, MemStorage};
+use ex13::{Entry, EntryPayload, LogId, MemStorage, Request};
+use openraft::storage::RaftLogStorage;
 use runner::Work;
 use runner::aio::{Flavor, Runtime};
 
@@ -15,7 +16,7 @@ fn append(size: usize) -> Work {
             for index in 1..=size as u64 {
                 let entry = Entry {
                     log_id: LogId { term: 1, index },
-                    payload: EntryPayload::Blank,
+                    payload: EntryPayload::Normal(Request::Delete { key: String::new() }),
                 };
                 storage.append_to_log(vec![entry]).await.expect("`append_to_log` fails");
                 let state = storage.get_log_state().await.expect("`get_log_state` fails");

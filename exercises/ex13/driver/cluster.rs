@@ -21,8 +21,10 @@ pub(super) struct Cluster {
     pub(super) nodes: VecMap<u64, Arc<RaftNode>>,
     /// The storage of each node that was ever started.
     pub(super) storages: VecMap<u64, MemStorage>,
-    /// The IDs of the voters, sorted.
+    /// The IDs of the voters.
     pub(super) members: Vec<u64>,
+    /// The IDs of the former voters.
+    pub(super) removed: Vec<u64>,
     pub(super) away: Option<Away>,
     /// The handle of the node that is stopped.
     pub(super) stopped: Option<Arc<RaftNode>>,
@@ -61,6 +63,7 @@ impl Cluster {
             nodes: VecMap::new(),
             storages: VecMap::new(),
             members: (1..=last_id).collect(),
+            removed: Vec::new(),
             away: None,
             stopped: None,
             stores_leader: true,
@@ -78,7 +81,8 @@ impl Cluster {
 
     /// Starts a node on the storage that the node had before, or else on an empty storage.
     pub(super) async fn start_node(&mut self, id: u64) {
-        let storage = self.storages.entry(id).or_default().clone();
+        #[allow(clippy::unwrap_or_default, reason = "the API does not require `Default`")]
+        let storage = self.storages.entry(id).or_insert_with(MemStorage::new).clone();
         let starting = RaftNode::start(id, self.config.clone(), &self.router, storage);
         let node = set_up("start", starting).await;
         self.nodes.insert(id, Arc::new(node));

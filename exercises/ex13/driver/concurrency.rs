@@ -3,12 +3,15 @@
 //! A client asks one node for the leader, and sends its request there once. Only a success has a
 //! known outcome: an error or silence may hide a write that was carried out, or will be.
 
-use std::sync::{Arc, Mutex, MutexGuard};
+use std::cell::Cell;
+use std::rc::Rc;
+use std::sync::Arc;
 use std::time::Duration;
 
 use ex13::{RaftNode, Request};
 use ex13_protocol::{Action, Completed, LEADER, NO_SNAPSHOTS, Reply, TimedAction};
-use runner::aio::{Call, Operation};
+use runner::aio::Call;
+use tokio::task::{LocalSet, yield_now};
 use tokio::time::{sleep, timeout};
 
 use super::cluster::Cluster;
@@ -22,13 +25,15 @@ const CLIENT_TIMEOUT: Duration = Duration::from_millis(400);
 /// A cluster that several tasks use.
 struct SharedCluster {
     cluster: Cluster,
-    isolated: Mutex<Option<u64>>,
+    isolated: Cell<Option<u64>>,
+    /// The logical time: the number of calls and returns so far.
+    clock: Cell<u64>,
 }
 
 impl SharedCluster {
-    /// Locks the ID of the isolated node.
-    fn isolated_id(&self) -> MutexGuard<'_, Option<u64>> {
-        self.isolated.lock().expect("an earlier task has panicked")
+    /// Returns the logical time, and advances it.
+    fn tick(&self) -> u64 {
+        self.clock.replace(self.clock.get() + 1)
     }
 
     /// Returns the node that `asked_node` takes for the leader, or else `asked_node` itself.
@@ -40,8 +45,7 @@ impl SharedCluster {
 
     /// Reconnects the isolated node, if any.
     fn end_isolation(&self) {
-        let isolated = self.isolated_id().take();
-        if let Some(id) = isolated {
+        if let Some(id) = self.isolated.take() {
             self.cluster.router.reconnect(id);
         }
     }
@@ -50,7 +54,7 @@ impl SharedCluster {
     /// known, all nodes stay connected.
     async fn move_isolation(&self, node: u8) {
         let target = if node == LEADER {
-            let connected_node = if *self.isolated_id() == Some(1) { 2 } else { 1 };
+            let connected_node = if self.isolated.get() == Some(1) { 2 } else { 1 };
             self.cluster.leader_known_to(connected_node).await
         } else {
             Some(node.into())
@@ -58,15 +62,13 @@ impl SharedCluster {
 
         self.end_isolation();
         if let Some(id) = target {
-            *self.isolated_id() = Some(id);
+            self.isolated.set(Some(id));
             self.cluster.router.isolate(id);
         }
     }
 
-    /// Waits for the action's delay, and then performs the action once.
+    /// Performs the action once.
     async fn perform(&self, timed: TimedAction) -> Completed {
-        sleep(Duration::from_millis(timed.delay_ms.into())).await;
-
         let action = timed.action;
         match action {
             Action::Isolate(node) => self.move_isolation(node).await,
@@ -95,27 +97,47 @@ async fn send_request(node: &RaftNode, action: Action) -> Option<Reply> {
     node.client_write(write).await.ok().map(from_response)
 }
 
-/// Wraps `action` so that the runtime can start the action later, in another task.
-fn to_operation(cluster: Arc<SharedCluster>, action: TimedAction) -> Operation<Completed> {
-    let performing = async move { cluster.perform(action).await };
-    Box::new(move || Box::pin(performing))
+/// Performs each of the `actions` of one program after its delay, and records the logical times.
+async fn run_program(cluster: Rc<SharedCluster>, program: usize, actions: Vec<TimedAction>) -> Vec<Call<Completed>> {
+    let mut calls = Vec::new();
+    for action in actions {
+        sleep(Duration::from_millis(action.delay_ms.into())).await;
+
+        let called = cluster.tick();
+        let value = cluster.perform(action).await;
+        let returned = cluster.tick();
+        calls.push(Call {
+            program,
+            value,
+            called,
+            returned,
+        });
+        yield_now().await;
+    }
+    calls
 }
 
 /// Starts a new cluster, and runs each of the `programs` in a task of its own. Returns the history.
 pub(super) fn together(driver: &mut Driver, programs: Vec<Vec<TimedAction>>) -> Vec<Call<Completed>> {
     let starting = Cluster::start_cluster(DEFAULT_SIZE, NO_SNAPSHOTS);
-    let cluster = Arc::new(SharedCluster {
+    let cluster = Rc::new(SharedCluster {
         cluster: driver.runtime.block_on(starting),
-        isolated: Mutex::new(None),
+        isolated: Cell::new(None),
+        clock: Cell::new(0),
     });
 
+    // The tasks are local, because the futures of a node need not be `Send`.
+    let local_set = LocalSet::new();
     let mut tasks = Vec::new();
-    for program in programs {
-        let mut operations = Vec::new();
-        for action in program {
-            operations.push(to_operation(Arc::clone(&cluster), action));
-        }
-        tasks.push(operations);
+    for (program, actions) in programs.into_iter().enumerate() {
+        tasks.push(local_set.spawn_local(run_program(Rc::clone(&cluster), program, actions)));
     }
-    driver.runtime.together(tasks)
+
+    driver.runtime.block_on(local_set.run_until(async {
+        let mut history = Vec::new();
+        for task in tasks {
+            history.extend(task.await.expect("a request panics"));
+        }
+        history
+    }))
 }

@@ -1,25 +1,9 @@
-//! Converts log entries between the types of the protocol, of the course and of openraft.
+//! Converts log entries between the types of the protocol and of openraft.
 
-use ex13::{Entry, EntryPayload, LogId, NodeInfo, Request, TypeConfig};
-use ex13_protocol::{EntryId, NO_PROPOSER, Op, Record};
+use ex13::{NodeInfo, Request, TypeConfig};
+use ex13_protocol::{EntryId, Op, Record};
 use openraft::{CommittedLeaderId, Membership};
 use runner::collections::to_btree_map;
-use runner::sorting::sort;
-
-pub(super) fn to_course_id(id: EntryId) -> LogId {
-    LogId {
-        term: id.term,
-        index: id.index,
-    }
-}
-
-pub(super) fn from_course_id(id: LogId) -> EntryId {
-    EntryId {
-        term: id.term,
-        node: NO_PROPOSER,
-        index: id.index,
-    }
-}
 
 pub(super) fn to_openraft_id(id: EntryId) -> openraft::LogId<u64> {
     let leader = CommittedLeaderId::new(id.term, id.node);
@@ -32,34 +16,6 @@ pub(super) fn from_openraft_id(id: openraft::LogId<u64>) -> EntryId {
         node: id.leader_id.node_id,
         index: id.index,
     }
-}
-
-/// Converts `record` to the course's entry, which keeps only the old voters of a joint
-/// configuration.
-pub(super) fn to_course_entry(record: Record) -> Entry<TypeConfig> {
-    let payload = match record.op {
-        Op::Set(key, value) => EntryPayload::Normal(Request::Set { key, value }),
-        Op::Delete(key) => EntryPayload::Normal(Request::Delete { key }),
-        Op::Blank => EntryPayload::Blank,
-        Op::Voters(voters) | Op::Joint { old: voters, .. } => EntryPayload::Membership(voters),
-    };
-    let log_id = to_course_id(record.id);
-    Entry { log_id, payload }
-}
-
-/// Converts the course's entry to a record, whose voters are sorted and distinct.
-pub(super) fn from_course_entry(entry: Entry<TypeConfig>) -> Record {
-    let op = match entry.payload {
-        EntryPayload::Normal(request) => from_request(request),
-        EntryPayload::Blank => Op::Blank,
-        EntryPayload::Membership(mut voters) => {
-            sort(&mut voters);
-            voters.dedup();
-            Op::Voters(voters)
-        }
-    };
-    let id = from_course_id(entry.log_id);
-    Record { id, op }
 }
 
 pub(super) fn to_openraft_entry(record: Record) -> openraft::Entry<TypeConfig> {
@@ -84,15 +40,17 @@ pub(super) fn from_openraft_entry(entry: openraft::Entry<TypeConfig>) -> Record 
     Record { id, op }
 }
 
+#[allow(unreachable_patterns, reason = "a submission may have more variants")]
 fn from_request(request: Request) -> Op {
     match request {
         Request::Set { key, value } => Op::Set(key, value),
         Request::Delete { key } => Op::Delete(key),
+        _ => Op::Blank,
     }
 }
 
 /// Returns the description of node `id`, with an arbitrary address.
-pub(super) fn node_info(id: u64) -> NodeInfo {
+fn node_info(id: u64) -> NodeInfo {
     let addr = format!("node {id}");
     NodeInfo { id, addr }
 }
@@ -127,15 +85,4 @@ pub(super) fn voter_sets(membership: &Membership<u64, NodeInfo>) -> Vec<Vec<u64>
         }
     }
     sets
-}
-
-/// Builds the course's entry from these parts, and returns the entry's clone.
-pub(super) fn clone_entry(term: u64, index: u64, op: Op) -> Record {
-    let id = EntryId {
-        term,
-        node: NO_PROPOSER,
-        index,
-    };
-    let entry = to_course_entry(Record { id, op });
-    from_course_entry(Entry::clone(&entry))
 }

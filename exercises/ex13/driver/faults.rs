@@ -52,15 +52,6 @@ impl Cluster {
         self.settle().await.is_some()
     }
 
-    /// Isolates the leader of a cluster of any size, and returns before an election can begin.
-    pub(super) async fn isolate_leader(&mut self) {
-        self.bring_back().await;
-        if let Some(leader) = self.settle().await {
-            self.router.isolate(leader);
-            self.away = Some(Away::Isolated(leader));
-        }
-    }
-
     /// Stops `node` if the cluster can spare it. Returns whether the others then have a leader.
     pub(super) async fn stop(&mut self, node: u8) -> bool {
         let Some(id) = self.prepare_fault(node).await else {

@@ -1,64 +1,17 @@
-//! Calls to one storage, through the course's methods and through openraft's traits.
+//! Calls to one storage, through openraft's traits.
 //!
 //! A change returns whether it has succeeded. openraft never makes an empty change, and a storage
 //! may assert that, so an empty change succeeds without a call.
 
-use std::ops::Bound;
-
-use ex13_protocol::{LogEnds, NO_PROPOSER, Op, Record, StoredVote};
+use ex13_protocol::{LogEnds, Op, Record, StoredVote};
 use openraft::Vote;
 use openraft::storage::{RaftLogReader, RaftLogStorage, RaftLogStorageExt};
 use tokio::time::timeout;
 
-use super::entries::{
-    from_course_entry, from_course_id, from_openraft_entry, from_openraft_id, to_course_entry, to_course_id,
-    to_openraft_entry, to_openraft_id,
-};
+use super::entries::{from_openraft_entry, from_openraft_id, to_openraft_entry, to_openraft_id};
 use super::{Driver, TIMEOUT};
 
-/// Appends `ops` by the course's method.
-pub(super) fn append_to_log(driver: &mut Driver, term: u64, ops: Vec<Op>) -> bool {
-    if ops.is_empty() {
-        return true;
-    }
-
-    let records = driver.positions.append(term, NO_PROPOSER, ops);
-    let entries = records.into_iter().map(to_course_entry).collect();
-    driver.runtime.block_on(driver.storage.append_to_log(entries)).is_ok()
-}
-
-/// Removes the last `count` entries by the course's method.
-pub(super) fn delete_conflict_logs(driver: &mut Driver, count: u8) -> bool {
-    let Some(first_removed) = driver.positions.truncate(count) else {
-        return true;
-    };
-    let deleting = driver.storage.delete_conflict_logs(to_course_id(first_removed));
-    driver.runtime.block_on(deleting).is_ok()
-}
-
-/// Returns the ends of the log by the course's method.
-pub(super) fn get_log_state(driver: &mut Driver) -> LogEnds {
-    let state = driver.runtime.block_on(driver.storage.get_log_state());
-    let state = state.expect("`get_log_state` fails");
-    LogEnds {
-        purged: state.last_purged_log_id.map(from_course_id),
-        last: state.last_log_id.map(from_course_id),
-    }
-}
-
-/// Reads `from..to` by the course's method. A reversed range becomes an empty range.
-pub(super) fn try_get_log_entries(driver: &mut Driver, from: u64, to: u64) -> Vec<Record> {
-    entries_in(driver, (Bound::Included(from), Bound::Excluded(to.max(from))))
-}
-
-/// Reads `range` by the course's method.
-pub(super) fn entries_in(driver: &mut Driver, range: (Bound<u64>, Bound<u64>)) -> Vec<Record> {
-    let entries = driver.runtime.block_on(driver.storage.try_get_log_entries(range));
-    let entries = entries.expect("`try_get_log_entries` fails");
-    entries.into_iter().map(from_course_entry).collect()
-}
-
-/// Appends `ops` by openraft's trait, and waits for the storage to call `log_io_completed`.
+/// Appends `ops`, and waits for the storage to call `log_io_completed`.
 pub(super) fn append(driver: &mut Driver, term: u64, node: u64, ops: Vec<Op>) -> bool {
     if ops.is_empty() {
         return true;
@@ -72,7 +25,7 @@ pub(super) fn append(driver: &mut Driver, term: u64, node: u64, ops: Vec<Op>) ->
     matches!(appended, Ok(Ok(())))
 }
 
-/// Removes the last `count` entries by openraft's trait.
+/// Removes the last `count` entries.
 pub(super) fn truncate(driver: &mut Driver, count: u8) -> bool {
     let Some(first_removed) = driver.positions.truncate(count) else {
         return true;
@@ -97,7 +50,7 @@ pub(super) fn purge_beyond(driver: &mut Driver, gap: u64) -> bool {
     driver.runtime.block_on(purging).is_ok()
 }
 
-/// Returns the ends of the log by openraft's trait.
+/// Returns the ends of the log.
 pub(super) fn ends(driver: &mut Driver) -> LogEnds {
     let reading = RaftLogStorage::get_log_state(&mut driver.storage);
     let state = driver.runtime.block_on(reading).expect("`get_log_state` fails");
@@ -107,7 +60,7 @@ pub(super) fn ends(driver: &mut Driver) -> LogEnds {
     }
 }
 
-/// Reads `from..=to` by openraft's trait. A reversed range becomes `from..=from`.
+/// Reads `from..=to`. A reversed range becomes `from..=from`.
 pub(super) fn read(driver: &mut Driver, from: u64, to: u64) -> Vec<Record> {
     let reading = RaftLogReader::try_get_log_entries(&mut driver.storage, from..=to.max(from));
     let entries = driver.runtime.block_on(reading).expect("`try_get_log_entries` fails");

@@ -2,11 +2,13 @@
 
 use ex13::{KvStateMachine, MemStorage, NodeInfo};
 use ex13_protocol::{AppliedState, Op, Record, Reply, Slot, applied_id};
-use openraft::storage::{RaftStateMachine, SnapshotMeta};
+use openraft::storage::{RaftLogStorageExt, RaftStateMachine, SnapshotMeta};
 use openraft::{LogId, StoredMembership};
 use runner::collections::VecMap;
 use runner::trace;
+use tokio::time::timeout;
 
+use super::TIMEOUT;
 use super::entries::{from_openraft_id, to_openraft_entry, voter_sets};
 use super::replies::from_response;
 
@@ -20,7 +22,7 @@ pub(super) struct Machines {
 /// A state machine of the submission, and the facts that openraft would know about the machine.
 pub(super) struct Machine {
     pub(super) state_machine: KvStateMachine,
-    storage: MemStorage,
+    pub(super) storage: MemStorage,
     /// The entries that were applied, by index.
     log: VecMap<u64, Op>,
     /// The index of the last entry that was applied or installed, or 0.
@@ -51,6 +53,13 @@ pub(super) fn to_applied_state(last: Option<LogId<u64>>, stored: &StoredMembersh
 
 pub(super) async fn open_machine(storage: &MemStorage) -> KvStateMachine {
     KvStateMachine::open(storage).await.expect("`open` fails")
+}
+
+/// Appends `records` to the log, as openraft does before it applies them: a design may build its
+/// snapshots from the log. The checks of the log report a failure.
+pub(super) async fn store(storage: &mut MemStorage, records: Vec<Record>) {
+    let entries: Vec<_> = records.into_iter().map(to_openraft_entry).collect();
+    let _ = timeout(TIMEOUT, storage.blocking_append(entries)).await;
 }
 
 impl Machine {
@@ -104,10 +113,14 @@ impl Machines {
 
         let machine = self.get_or_open(slot).await;
         let first_index = machine.last_index + 1;
+        let mut records = Vec::new();
         for op in ops {
             machine.last_index += 1;
-            machine.log.insert(machine.last_index, op);
+            machine.log.insert(machine.last_index, op.clone());
+            let id = applied_id(machine.last_index);
+            records.push(Record { id, op });
         }
+        store(&mut machine.storage, records).await;
 
         let last_index = machine.last_index;
         trace::local(

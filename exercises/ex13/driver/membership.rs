@@ -1,6 +1,6 @@
 //! Changes the voters of a cluster.
 
-use ex13_protocol::{Reply, UNREACHABLE};
+use ex13_protocol::{ID_STEP, Reply, UNREACHABLE};
 
 use super::cluster::Cluster;
 use super::replies::await_reply;
@@ -16,12 +16,15 @@ impl Cluster {
     }
 
     /// Starts the new nodes among `voters`, and asks the leader for the change. After a success,
-    /// shuts down the removed nodes, which could disrupt the cluster by asking for votes.
-    pub(super) async fn change_voters(&mut self, voters: Vec<u64>) -> Reply {
+    /// isolates the removed nodes, which could disrupt the cluster by asking for votes.
+    pub(super) async fn change_voters(&mut self, mut voters: Vec<u64>) -> Reply {
         self.bring_back().await;
-        for &id in &voters {
-            if !self.nodes.contains_key(&id) {
-                self.start_node(id).await;
+        for id in &mut voters {
+            while self.removed.contains(id) {
+                *id += ID_STEP;
+            }
+            if !self.nodes.contains_key(id) {
+                self.start_node(*id).await;
             }
         }
 
@@ -30,7 +33,8 @@ impl Cluster {
             let old_voters = std::mem::replace(&mut self.members, voters);
             for id in old_voters {
                 if !self.members.contains(&id) {
-                    self.shut_down(id).await;
+                    self.router.isolate(id);
+                    self.removed.push(id);
                 }
             }
         }
@@ -41,18 +45,12 @@ impl Cluster {
 
     /// Asks the leader to add a voter that runs but is isolated.
     pub(super) async fn add_unreachable(&mut self) -> Reply {
-        self.shut_down(UNREACHABLE).await;
         self.start_node(UNREACHABLE).await;
         self.router.isolate(UNREACHABLE);
 
         let mut voters = self.members.clone();
         voters.push(UNREACHABLE);
         self.change_at_leader(voters).await
-    }
-
-    /// Returns whether the leader accepts an empty list of voters.
-    pub(super) async fn change_to_nobody(&self) -> bool {
-        self.change_at_leader(Vec::new()).await == Reply::Ok
     }
 
     /// Asks a follower to make the current members the voters.
@@ -64,14 +62,5 @@ impl Cluster {
             return await_reply(changing, Some(leader), |()| Reply::Ok).await;
         }
         Reply::NoSuchNode
-    }
-
-    /// Calls `initialize` at the leader of the existing cluster.
-    pub(super) async fn initialize_again(&self) -> Reply {
-        let Some(leader) = self.settle().await else {
-            return Reply::NoSuchNode;
-        };
-        let initializing = self.nodes[&leader].initialize(self.members.clone());
-        await_reply(initializing, Some(leader), |()| Reply::Ok).await
     }
 }

@@ -11,12 +11,12 @@ use super::cluster::Cluster;
 use super::{IDLE_TIME, POLL_INTERVAL, TIMEOUT};
 
 /// Returns the metrics of `node`, with the results of `is_leader` and `current_leader`.
-pub(super) fn read_metrics(node: &RaftNode) -> Metrics {
+fn read_metrics(node: &RaftNode) -> Metrics {
     let metrics = node.metrics();
     let role = match metrics.state {
-        RaftState::Follower => Role::Follower,
         RaftState::Candidate => Role::Candidate,
         RaftState::Leader => Role::Leader,
+        _ => Role::Follower,
     };
 
     let mut voters = metrics.membership;
@@ -37,7 +37,7 @@ pub(super) fn read_metrics(node: &RaftNode) -> Metrics {
 
 /// Returns whether any entry of the log was purged.
 async fn is_purged(mut storage: MemStorage) -> bool {
-    let state = storage.get_log_state().await;
+    let state = RaftLogStorage::get_log_state(&mut storage).await;
     state.is_ok_and(|state| state.last_purged_log_id.is_some())
 }
 
@@ -101,26 +101,6 @@ impl Cluster {
             }
             sleep(POLL_INTERVAL).await;
         }
-    }
-
-    /// Returns the term of the vote in the storage of node `id`.
-    async fn stored_term(&self, id: u64) -> Option<u64> {
-        let mut storage = self.storages.get(&id)?.clone();
-        let vote = RaftLogStorage::read_vote(&mut storage).await.ok()?;
-        Some(vote?.leader_id.term)
-    }
-
-    /// Returns, for each present node, whether its storage holds a vote of the term in its metrics.
-    pub(super) async fn votes_kept(&self) -> Vec<bool> {
-        self.settle_metrics().await;
-
-        let mut is_kept = Vec::new();
-        for node in self.present_nodes() {
-            let metrics = node.metrics();
-            let stored_term = self.stored_term(metrics.id).await;
-            is_kept.push(stored_term == Some(metrics.current_term));
-        }
-        is_kept
     }
 
     /// Returns whether each running node's metrics give the last index in its storage.

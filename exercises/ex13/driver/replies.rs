@@ -12,18 +12,20 @@ pub(super) fn from_response(response: Response) -> Reply {
     match response {
         Response::Ok => Reply::Ok,
         Response::Value(value) => Reply::Value(value),
-        Response::Error(_) => Reply::Error,
+        _ => Reply::Error,
     }
 }
 
 /// Converts an error. Elections are random, so the reply says only whether the error names the
 /// actual `leader`.
+#[allow(unreachable_patterns, reason = "a submission may have more variants")]
 fn from_error(error: &RaftError, leader: Option<u64>) -> Reply {
     match error {
         RaftError::NotLeader(None) => Reply::NotLeaderWithoutId,
         RaftError::NotLeader(named) if *named == leader => Reply::NotLeaderWithLeaderId,
         RaftError::NotLeader(_) => Reply::NotLeaderWithWrongId,
         RaftError::Storage(_) | RaftError::Network(_) => Reply::Failed,
+        _ => Reply::Failed,
     }
 }
 

@@ -4,14 +4,14 @@ use std::io::SeekFrom;
 
 use ex13::{KvStateMachine, MemStorage, NodeInfo, TypeConfig};
 use ex13_protocol::{AppliedState, Contents, Op, Record, Slot, applied_id};
-use openraft::storage::{RaftSnapshotBuilder, RaftStateMachine, Snapshot, SnapshotMeta};
+use openraft::storage::{RaftLogStorage, RaftSnapshotBuilder, RaftStateMachine, Snapshot, SnapshotMeta};
 use runner::schedule::{Raced, Schedule};
 use runner::trace;
 use tokio::io::{AsyncReadExt, AsyncSeekExt, AsyncWriteExt};
 use tokio::time::{sleep, timeout};
 
-use super::entries::to_openraft_entry;
-use super::machines::{Machines, SentSnapshot, open_machine, to_applied_state};
+use super::entries::{to_openraft_entry, to_openraft_id};
+use super::machines::{Machines, SentSnapshot, open_machine, store, to_applied_state};
 use super::{Driver, TIMEOUT};
 
 /// Returns the last entry and the membership that `snapshot` claims to hold.
@@ -83,14 +83,6 @@ impl Machines {
         Some(claimed)
     }
 
-    /// Returns the state that the machine's current snapshot claims to hold.
-    pub(super) async fn current_snapshot(&mut self, slot: Slot) -> Option<AppliedState> {
-        let machine = self.get_or_open(slot).await;
-        let current = machine.state_machine.get_current_snapshot().await;
-        let snapshot = current.expect("`get_current_snapshot` fails")?;
-        Some(claimed_state(&snapshot))
-    }
-
     /// Installs a snapshot on the machine `target`, and returns whether it did. Like openraft,
     /// installs only a snapshot that is newer than the machine.
     pub(super) async fn install_snapshot(&mut self, target: Slot, snapshot_slot: Slot) -> bool {
@@ -107,6 +99,8 @@ impl Machines {
                 format_args!("Snapshot at {}", sent.last_index),
             );
             receive_and_install(&mut machine.state_machine, &sent.meta, &sent.bytes).await;
+            let last_covered = to_openraft_id(applied_id(sent.last_index));
+            let _ = RaftLogStorage::purge(&mut machine.storage, last_covered).await;
             machine.last_index = sent.last_index;
             machine.snapshot_index = sent.last_index;
         }
@@ -146,13 +140,27 @@ impl Machines {
     }
 }
 
-/// Applies an entry at `index` that sets `a` to `[index]`. Gives up after a while, because a
-/// snapshot builder may hold a lock that blocks the machine.
-async fn write_a(machine: &mut KvStateMachine, index: u8) {
-    let entry = to_openraft_entry(Record {
+/// Returns the entry at `index`, which sets `a` to `[index]`.
+fn entry_of_a(index: u8) -> Record {
+    Record {
         id: applied_id(index.into()),
         op: Op::Set("a".to_owned(), vec![index]),
-    });
+    }
+}
+
+/// Returns a machine whose log holds the entries 1 and 2, and which has applied entry 1.
+async fn machine_after_first_entry() -> KvStateMachine {
+    let mut storage = MemStorage::new();
+    let mut machine = open_machine(&storage).await;
+    store(&mut storage, vec![entry_of_a(1), entry_of_a(2)]).await;
+    write_a(&mut machine, 1).await;
+    machine
+}
+
+/// Applies the entry at `index`. Gives up after a while, because a snapshot builder may hold a lock
+/// that blocks the machine.
+async fn write_a(machine: &mut KvStateMachine, index: u8) {
+    let entry = to_openraft_entry(entry_of_a(index));
     let _ = timeout(TIMEOUT, machine.apply(vec![entry])).await;
 }
 
@@ -170,8 +178,7 @@ async fn inspect(mut snapshot: Snapshot<TypeConfig>) -> Contents {
 
 /// Applies entry 1, creates a builder, applies entry 2, and only then builds the snapshot.
 pub(super) async fn build_after_apply() -> Contents {
-    let mut machine = open_machine(&MemStorage::new()).await;
-    write_a(&mut machine, 1).await;
+    let mut machine = machine_after_first_entry().await;
     let mut builder = machine.get_snapshot_builder().await;
 
     write_a(&mut machine, 2).await;
@@ -183,8 +190,7 @@ pub(super) async fn build_after_apply() -> Contents {
 /// Only the building thread has a result.
 pub(super) fn build_during_apply(driver: &mut Driver, schedule: Schedule) -> Raced<Option<Contents>> {
     let runtime = &driver.runtime;
-    let machine = &mut runtime.block_on(async { open_machine(&MemStorage::new()).await });
-    runtime.block_on(write_a(machine, 1));
+    let machine = &mut runtime.block_on(machine_after_first_entry());
     let mut builder = runtime.block_on(machine.get_snapshot_builder());
 
     let build = move || async move {

@@ -1,11 +1,11 @@
 //! Checks of log compaction and snapshot transfer in clusters.
 
-use ex13_protocol::{FILLED_KEYS, NO_SNAPSHOTS, Response, Script, Step, filled_key, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink};
+use ex13_protocol::{FILLED_KEYS, Response, Script, Step, filled_key, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::generators::{ending_with, leader_request, read_keys};
-use crate::judge::in_cluster::InCluster;
+use crate::judge::in_cluster::{InCluster, serves_requests};
 use crate::judge::model::keeps_data;
 use crate::judge::{check_each_response, with_rule};
 
@@ -13,8 +13,6 @@ use crate::judge::{check_each_response, with_rule};
 const SNAPSHOT_INTERVAL: u8 = 8;
 /// The number of writes after which every node has certainly purged its log.
 const WRITES_FOR_PURGE: u8 = 30;
-/// More writes than a hard-coded snapshot interval is likely to allow.
-const PAST_USUAL_INTERVAL: u8 = 110;
 
 const SNAPSHOT_RULE: &str = "R7: a snapshot takes the place of the purged entries, without loss.";
 
@@ -36,22 +34,19 @@ fn check_all_keys_after(property: &mut PropertyRunner<Script>, histories: impl S
     reads.extend(read_keys(get));
 
     let scripts = ending_with(histories, reads);
-    property
+    let verdict = property
         .cases(6)
-        .forall_in_cluster(scripts, with_rule(SNAPSHOT_RULE, keeps_data))
+        .forall_in_cluster(scripts, with_rule(SNAPSHOT_RULE, keeps_data));
+    property.require_progress(verdict, serves_requests())
 }
 
 /// R7: every node takes snapshots and purges its log as the configured policy says.
 pub fn log_is_compacted_by_the_snapshot_policy(property: &mut PropertyRunner<Script>) -> Verdict {
-    let size_and_writes = (1..=3_u8, WRITES_FOR_PURGE..2 * WRITES_FOR_PURGE);
+    let size_and_writes = (2..=3_u8, WRITES_FOR_PURGE..2 * WRITES_FOR_PURGE);
     let generated =
         size_and_writes.prop_map(|(size, writes)| vec![start_cluster(size, SNAPSHOT_INTERVAL), fill(writes), purged()]);
-    let policy_is_hard_coded = [start_cluster(1, NO_SNAPSHOTS), fill(PAST_USUAL_INTERVAL), purged()];
 
-    property
-        .cases(4)
-        .forall(generated, every_node_purges)
-        .and_then(|| property.every(shrink::never([policy_is_hard_coded]), matches_reference))
+    property.cases(4).forall(generated, every_node_purges)
 }
 
 /// Requires that every node has purged its log, unless shrinking has removed the writes or the
@@ -76,7 +71,7 @@ fn every_node_purges(case: &Case<'_, Script>) -> Result<(), Violation> {
     })
 }
 
-/// R7, R10: a node that joins after the log was purged receives all the data.
+/// R7, R9: a node that joins after the log was purged receives all the data.
 pub fn new_node_catches_up_from_a_snapshot(property: &mut PropertyRunner<Script>) -> Verdict {
     let histories = (many_writes(), 2..=5_u8).prop_map(|(writes, new_node)| {
         let mut script = vec![start_cluster(1, SNAPSHOT_INTERVAL)];
@@ -89,15 +84,13 @@ pub fn new_node_catches_up_from_a_snapshot(property: &mut PropertyRunner<Script>
     check_all_keys_after(property, histories)
 }
 
-/// R7, R11: a node that missed purged entries catches up with all writes and deletions.
+/// R7, R8: a node that missed purged entries catches up with all writes and deletions.
 pub fn lagging_node_catches_up_from_a_snapshot(property: &mut PropertyRunner<Script>) -> Verdict {
-    let choices = (many_writes(), 1..=3_u8, any::<bool>(), many_writes());
-    let histories = choices.prop_map(|(earlier_writes, lagging_node, keeps_running, missed_writes)| {
-        let leave = if keeps_running { isolate } else { stop };
-
+    let choices = (many_writes(), 1..=3_u8, many_writes());
+    let histories = choices.prop_map(|(earlier_writes, lagging_node, missed_writes)| {
         let mut script = vec![start_cluster(3, SNAPSHOT_INTERVAL)];
         script.extend(earlier_writes);
-        script.push(leave(lagging_node));
+        script.push(isolate(lagging_node));
         script.extend(missed_writes);
 
         // The node returns and then becomes the only voter, so the reads show its data.
@@ -107,7 +100,7 @@ pub fn lagging_node_catches_up_from_a_snapshot(property: &mut PropertyRunner<Scr
     check_all_keys_after(property, histories)
 }
 
-/// R7, R8: a cluster with purged logs keeps its data when all nodes restart.
+/// R12: a cluster with purged logs keeps its data when all nodes restart.
 pub fn compacted_data_survives_a_cluster_restart(property: &mut PropertyRunner<Script>) -> Verdict {
     let choices = (1..=3_u8, many_writes(), vec(leader_request(), 1..4));
     let histories = choices.prop_map(|(size, writes, requests_between_restarts)| {

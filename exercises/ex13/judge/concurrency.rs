@@ -10,6 +10,7 @@ use judge::{Case, PropertyRunner, Verdict, Violation, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 use runner::aio::Call;
 
+use crate::judge::in_cluster::serves_requests;
 use crate::judge::{check_each_response, with_rule};
 
 const READ_RULE: &str = "R3: each operation takes effect at one instant between its call and its response.";
@@ -22,7 +23,7 @@ const BEAT_MS: u16 = 50;
 /// The number of entries that a new leader holds but has not applied.
 const UNAPPLIED_WRITES: u8 = 70;
 
-/// R3, R11: reads and writes are linearizable, including across changes of leader.
+/// R3, R8: reads and writes are linearizable, including across changes of leader.
 pub fn concurrent_operations_are_linearizable(property: &mut PropertyRunner<Script>) -> Verdict {
     let generated = (vec(client(), 2..5), network_faults()).prop_map(|(mut programs, faults)| {
         programs.push(faults);
@@ -30,7 +31,7 @@ pub fn concurrent_operations_are_linearizable(property: &mut PropertyRunner<Scri
     });
     let read_does_not_wait_for_apply = shrink::never([[get_at_new_leader(UNAPPLIED_WRITES)]]);
 
-    property
+    let verdict = property
         .cases(34)
         .forall(generated, with_rule(READ_RULE, is_linearizable))
         .and_then(|| {
@@ -38,7 +39,8 @@ pub fn concurrent_operations_are_linearizable(property: &mut PropertyRunner<Scri
                 read_does_not_wait_for_apply,
                 with_rule(READ_RULE, new_leader_is_current),
             )
-        })
+        });
+    property.require_progress(verdict, serves_requests())
 }
 
 fn contended_key() -> impl Strategy<Value = String> {

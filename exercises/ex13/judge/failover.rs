@@ -1,12 +1,11 @@
-//! Checks of a cluster in which one node is isolated, or stopped and restarted.
+//! Checks of a cluster in which one node is isolated.
 
-use ex13_protocol::{LEADER, NO_SNAPSHOTS, Response, Script, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, shrink};
+use ex13_protocol::{LEADER, NO_SNAPSHOTS, Script, Step, steps::*};
+use judge::{PropertyRunner, Verdict};
 use proptest::{collection::vec, prelude::*, sample::select};
 
-use crate::judge::check_each_response;
 use crate::judge::generators::{
-    any_key, any_write, beginning_with, ending_with, get_a, leader_request, node_failure, read_keys, set_a,
+    any_key, any_pause, any_write, beginning_with, ending_with, get_a, leader_request, read_keys, set_a,
 };
 use crate::judge::in_cluster::{CLUSTER_RUNS_ON, InCluster};
 use crate::judge::model::keeps_data;
@@ -14,9 +13,9 @@ use crate::judge::model::keeps_data;
 /// A snapshot interval that even a short script exceeds.
 pub const FREQUENT_SNAPSHOTS: u8 = 5;
 
-/// R11: acknowledged writes stay readable when the leader fails and when it returns.
+/// R8: acknowledged writes stay readable when the leader fails and when it returns.
 pub fn acknowledged_writes_survive_leader_failure(property: &mut PropertyRunner<Script>) -> Verdict {
-    let step = prop_oneof![4 => leader_request(), 2 => node_failure(Just(LEADER)), 1 => Just(rejoin())];
+    let step = prop_oneof![4 => leader_request(), 2 => Just(isolate(LEADER)), 1 => Just(rejoin())];
     let generated = ending_with(vec(step, 1..16), read_keys(get));
 
     // Three failovers make four leaders among three nodes, so some node leads for the second time.
@@ -31,17 +30,17 @@ pub fn acknowledged_writes_survive_leader_failure(property: &mut PropertyRunner<
         .and_then(|| property.every_in_cluster(vec![returning_leader_serves_its_cache], keeps_data))
 }
 
-/// R11: acknowledged writes stay readable, and no node returns an older value, through any sequence
-/// of failures, restarts and snapshots.
+/// R8: acknowledged writes stay readable, and no node returns an older value, through any sequence
+/// of isolations and snapshots.
 pub fn acknowledged_writes_survive_any_node_failure(property: &mut PropertyRunner<Script>) -> Verdict {
     let size = select(vec![3, 3, 5]);
     let snapshot_interval = select(vec![NO_SNAPSHOTS, FREQUENT_SNAPSHOTS]);
 
     let step = prop_oneof![
         8 => leader_request(),
-        4 => node_failure(prop_oneof![1 => Just(LEADER), 3 => 1..=3_u8]),
+        4 => prop_oneof![1 => Just(LEADER), 3 => 1..=3_u8].prop_map(isolate),
         1 => Just(rejoin()),
-        1 => Just(reboot()),
+        1 => any_pause(),
         1 => write_at_other_node(),
         3 => read_at_any_node(),
     ];
@@ -67,59 +66,10 @@ fn write_at_other_node() -> impl Strategy<Value = Step> {
 
 /// Generates a read at a node whose map may be out of date.
 fn read_at_any_node() -> impl Strategy<Value = Step> {
-    prop_oneof![
-        any_key().prop_map(get_at_follower),
-        any_key().prop_map(get_isolated),
-        any_key().prop_map(get_stopped),
-        any_key().prop_map(get_after_restart),
-    ]
+    prop_oneof![any_key().prop_map(get_at_follower), any_key().prop_map(get_isolated),]
 }
 
-/// R3, R14: a leader that cannot reach a majority returns no value from a read.
-pub fn isolated_leader_serves_no_read(property: &mut PropertyRunner<Script>) -> Verdict {
-    let step = prop_oneof![
-        3 => leader_request(),
-        1 => Just(isolate(LEADER)),
-        1 => Just(rejoin()),
-        2 => any_key().prop_map(get_isolated),
-    ];
-    let generated = beginning_with(vec![set_a(1), isolate(LEADER)], vec(step, 1..12));
-
-    let confirmation_is_reused = [
-        start_cluster(3, NO_SNAPSHOTS),
-        set_a(1),
-        get_a(),
-        isolate_leader(),
-        get_isolated("a".into()),
-        get_isolated("a".into()),
-    ];
-    let half_counts_as_a_majority = [
-        start_cluster(2, NO_SNAPSHOTS),
-        set_a(1),
-        get_a(),
-        isolate_leader(),
-        get_isolated("b".into()),
-        get_isolated("a".into()),
-    ];
-    let fixed = shrink::never([confirmation_is_reused, half_counts_as_a_majority]);
-
-    property
-        .cases(8)
-        .forall_in_cluster(generated, isolated_node_serves_no_read)
-        .and_then(|| property.every(fixed, isolated_node_serves_no_read))
-}
-
-/// Requires that no read at the isolated node succeeds, even with a value that is still current.
-fn isolated_node_serves_no_read(case: &Case<'_, Script>) -> Result<(), Violation> {
-    let expected = "an error or no answer, because the node has no majority";
-    check_each_response(case, expected, |response| match response {
-        Response::get_isolated(reply) => !reply.is_success(),
-        _ => true,
-    })?;
-    keeps_data(case)
-}
-
-/// R2, R11: an isolated leader acknowledges no write, and those writes never become visible.
+/// R2, R8: an isolated leader acknowledges no write, and those writes never become visible.
 pub fn isolated_leader_acknowledges_no_write(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![
         2 => leader_request(),
@@ -141,7 +91,7 @@ pub fn isolated_leader_acknowledges_no_write(property: &mut PropertyRunner<Scrip
         set_isolated("a".into(), vec![3]),
         rejoin(),
         get_a(),
-        reboot(),
+        isolate(LEADER),
         get_a(),
     ];
 

@@ -32,11 +32,6 @@ pub fn leader_request() -> impl Strategy<Value = Step> {
     ]
 }
 
-/// Generates a step that isolates or stops one of `nodes`, which may include `LEADER`.
-pub fn node_failure(nodes: impl Strategy<Value = u8>) -> impl Strategy<Value = Step> {
-    (nodes, any::<bool>()).prop_map(|(node, keeps_running)| if keeps_running { isolate(node) } else { stop(node) })
-}
-
 /// Generates a change to between one and four voters.
 pub fn voter_change() -> impl Strategy<Value = Step> {
     vec(1..=MAX_NODES, 1..=4).prop_map(change)
@@ -123,4 +118,9 @@ pub fn set_a(byte: u8) -> Step {
 
 pub fn get_a() -> Step {
     get("a".to_owned())
+}
+
+/// Generates a pause without requests, of up to ten election timeouts.
+pub fn any_pause() -> impl Strategy<Value = Step> {
+    (1..3000_u16).prop_map(idle)
 }

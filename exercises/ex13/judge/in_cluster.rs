@@ -1,13 +1,16 @@
 //! Runs scripts on a cluster.
 
 use ex13_protocol::{NO_SNAPSHOTS, Script, Step, steps::*};
-use judge::{Case, Epilogue, PropertyRunner, Verdict, Violation};
+use judge::{Case, Epilogue, Progress, PropertyRunner, Verdict, Violation};
 use proptest::prelude::*;
+
+use crate::judge::generators::{get_a, set_a};
+use crate::judge::model::keeps_data;
 
 /// After each history the cluster runs on without requests, and then every read is repeated. This
 /// shows the harm of a timer or a background task that a request or a shutdown has left behind.
 pub const CLUSTER_RUNS_ON: Epilogue<Step> = Epilogue {
-    pass_time: |_| vec![idle()],
+    pass_time: |_| vec![idle(3000)],
     is_query: |step| {
         matches!(
             step,
@@ -71,4 +74,9 @@ fn check_if_started(
         Some((_, Step::start_cluster { .. }, _)) => property(case),
         _ => Ok(()),
     }
+}
+
+/// Returns the requirement that a cluster without faults serves a write and a read.
+pub fn serves_requests() -> Progress<'static, Script> {
+    Progress::checked_by(&with_cluster(vec![set_a(1), get_a()]), keeps_data)
 }

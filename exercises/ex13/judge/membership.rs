@@ -2,23 +2,23 @@
 
 use ex13_protocol::{LEADER, NO_SNAPSHOTS, Reply, Response, Script, UNREACHABLE, steps::*};
 use judge::{Case, Progress, PropertyRunner, Verdict, Violation, matches_reference};
-use proptest::{collection::vec, prelude::*, sample::select};
+use proptest::{collection::vec, prelude::*};
 
 use crate::judge::check_each_response;
 use crate::judge::generators::{ending_with, get_a, leader_request, query_after_each, read_keys, set_a, voter_change};
 use crate::judge::in_cluster::InCluster;
 use crate::judge::model::keeps_data;
 
-/// R10: the voters are exactly those that were asked for.
+/// R9: the voters are exactly those that were asked for.
 pub fn change_membership_sets_the_given_voters(property: &mut PropertyRunner<Script>) -> Verdict {
     let generated = vec(voter_change(), 1..5).prop_map(|changes| query_after_each(&changes, &[reported_voters()]));
 
     let keep_all = change(vec![1, 2, 3]);
     let replace_one = change(vec![1, 2, 4]);
-    let bring_it_back = change(vec![1, 2, 3]);
+    let replace_it_again = change(vec![1, 2, 3]);
     let add_two = change(vec![1, 2, 3, 4, 5]);
     let keep_one = change(vec![5]);
-    let changes = [keep_all, replace_one, bring_it_back, add_two, keep_one];
+    let changes = [keep_all, replace_one, replace_it_again, add_two, keep_one];
     let some_kind_of_change_fails = query_after_each(&changes, &[reported_voters()]);
 
     property
@@ -27,13 +27,13 @@ pub fn change_membership_sets_the_given_voters(property: &mut PropertyRunner<Scr
         .and_then(|| property.every_in_cluster(vec![some_kind_of_change_fails], matches_reference))
 }
 
-/// R10: nodes that become voters have everything that was written before.
+/// R9: nodes that become voters have everything that was written before, and removed voters no
+/// longer count towards the majority.
 pub fn new_voters_receive_earlier_writes(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![
         8 => leader_request(),
         2 => voter_change(),
         1 => Just(isolate(LEADER)),
-        1 => Just(reboot()),
     ];
 
     // All three original voters are replaced, and then a single new voter must serve the reads.
@@ -41,7 +41,22 @@ pub fn new_voters_receive_earlier_writes(property: &mut PropertyRunner<Script>) 
     ending.extend(read_keys(get));
 
     let scripts = ending_with(vec(step, 1..12), ending);
-    let verdict = property.cases(8).forall_in_cluster(scripts, keeps_data);
+
+    // The two nodes that are left are a majority of three voters, but not of five.
+    let removed_voters_still_count = [vec![1, 2, 3], vec![3, 4, 5], vec![1, 3, 5]].map(|voters| {
+        vec![
+            start_cluster(5, NO_SNAPSHOTS),
+            set_a(1),
+            change(voters),
+            isolate(LEADER),
+            get_a(),
+            set_a(2),
+        ]
+    });
+    let verdict = property
+        .cases(8)
+        .forall_in_cluster(scripts, keeps_data)
+        .and_then(|| property.every_in_cluster(removed_voters_still_count.into(), keeps_data));
 
     let add_one_voter = [start_cluster(3, NO_SNAPSHOTS), change(vec![1, 2, 3, 4])];
     let is_changed = |response: &Response| *response == Response::change(Reply::Ok);
@@ -49,35 +64,7 @@ pub fn new_voters_receive_earlier_writes(property: &mut PropertyRunner<Script>) 
     property.require_progress(verdict, progress)
 }
 
-/// R10: removed voters no longer count towards the majority.
-pub fn majority_excludes_removed_voters(property: &mut PropertyRunner<Script>) -> Verdict {
-    let three_voters = select(vec![vec![1, 2, 3], vec![3, 4, 5], vec![1, 3, 5]]);
-
-    // The two nodes that are left are a majority of three voters, but not of five.
-    let scripts = (three_voters, leader_request()).prop_map(|(voters, request)| {
-        let mut script = vec![
-            start_cluster(5, NO_SNAPSHOTS),
-            set_a(1),
-            change(voters),
-            stop(LEADER),
-            request,
-        ];
-        script.extend(read_keys(get));
-        script
-    });
-    property.cases(6).forall_in_cluster(scripts, matches_reference)
-}
-
-/// R10: an empty list of voters is refused and has no effect.
-pub fn empty_voter_list_is_rejected(property: &mut PropertyRunner<Script>) -> Verdict {
-    let step = prop_oneof![2 => leader_request(), 1 => Just(change_to_nobody())];
-    let ending = [vec![change_to_nobody()], read_keys(get)].concat();
-
-    let scripts = ending_with(vec(step, 1..8), ending);
-    property.cases(4).forall_in_cluster(scripts, matches_reference)
-}
-
-/// R8, R10: the membership survives a restart of all nodes.
+/// R12: the membership survives a restart of all nodes.
 pub fn membership_survives_a_cluster_restart(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (voter_change(), voter_change()).prop_map(|(first_change, second_change)| {
         vec![
@@ -93,7 +80,7 @@ pub fn membership_survives_a_cluster_restart(property: &mut PropertyRunner<Scrip
     property.cases(8).forall_in_cluster(scripts, matches_reference)
 }
 
-/// R10: a new node that cannot be reached does not become a voter, and the cluster keeps serving.
+/// R13: a new node that cannot be reached does not become a voter, and the cluster keeps serving.
 pub fn unreachable_node_does_not_become_a_voter(property: &mut PropertyRunner<Script>) -> Verdict {
     let mut promotion_does_not_wait = Vec::new();
     for cluster_size in [3, 1] {

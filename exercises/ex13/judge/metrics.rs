@@ -1,19 +1,23 @@
 //! Checks of the metrics of nodes.
 
-use ex13_protocol::{LEADER, Metrics, Response, Role, Script, Step, steps::*, valid_voters};
+use ex13_protocol::{LEADER, Metrics, Response, Role, Script, Step, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure, shrink};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::check_each_response;
-use crate::judge::generators::{beginning_with, ending_with, leader_request, query_after_each, voter_change};
-use crate::judge::in_cluster::InCluster;
+use crate::judge::generators::{beginning_with, ending_with, leader_request, query_after_each, set_a};
+use crate::judge::in_cluster::{InCluster, serves_requests};
+use crate::judge::model::keeps_data;
 
-/// R12, R14: `metrics` describes the node, and the nodes of an idle cluster agree.
+/// R10: `metrics` describes the node, and the nodes of an idle cluster agree. The term rises with
+/// each election, and the indices with each write.
 pub fn metrics_agree_in_an_idle_cluster(property: &mut PropertyRunner<Script>) -> Verdict {
     const SNAPSHOT_INTERVAL: u8 = 4;
 
-    let step = prop_oneof![2 => leader_request(), 1 => voter_change(), 2 => Just(node_metrics())];
+    let step = prop_oneof![2 => leader_request(), 2 => Just(node_metrics())];
     let generated = ending_with(vec(step, 1..8), vec![node_metrics()]);
+    let elections = observed(vec(Just(isolate(LEADER)), 1..4));
+    let writes = observed(vec((1..20_u8).prop_map(fill), 1..4));
 
     // An isolated leader may append a write, but cannot apply the write.
     let last_and_applied_index_are_confused = shrink::never([[
@@ -30,17 +34,16 @@ pub fn metrics_agree_in_an_idle_cluster(property: &mut PropertyRunner<Script>) -
     property
         .cases(8)
         .forall_in_cluster(generated, idle_nodes_agree)
+        .and_then(|| property.cases(6).forall_in_cluster(elections, terms_rise))
+        .and_then(|| property.cases(6).forall_in_cluster(writes, indices_grow))
         .and_then(|| property.every(last_and_applied_index_are_confused, tells_appended_from_applied))
 }
 
-/// Checks each `node_metrics` step of a cluster that starts with three voters.
+/// Checks each `node_metrics` step of a cluster of three voters.
 fn idle_nodes_agree(case: &Case<'_, Script>) -> Result<(), Violation> {
-    let mut current_voters = vec![1, 2, 3];
-    for (at, step, response) in case.steps() {
-        match (step, response) {
-            (Step::change { voters }, _) => current_voters = valid_voters(voters),
-            (_, Response::node_metrics(nodes)) => check_idle_cluster(at, nodes, &current_voters)?,
-            _ => {}
+    for (at, _, response) in case.steps() {
+        if let Response::node_metrics(nodes) = response {
+            check_idle_cluster(at, nodes, &[1, 2, 3])?;
         }
     }
     Ok(())
@@ -120,10 +123,21 @@ fn tells_appended_from_applied(case: &Case<'_, Script>) -> Result<(), Violation>
     Ok(())
 }
 
-/// R12, R14: a new leader has a higher term than the previous one.
-pub fn terms_rise_with_each_election(property: &mut PropertyRunner<Script>) -> Verdict {
-    let failures = vec(Just(stop(LEADER)), 1..4);
-    property.cases(6).forall_in_cluster(observed(failures), terms_rise)
+/// R12: a node's term does not fall when all nodes restart.
+pub fn term_survives_a_cluster_restart(property: &mut PropertyRunner<Script>) -> Verdict {
+    let restart_clears_the_vote = vec![
+        stop(LEADER),
+        stop(LEADER),
+        stop(LEADER),
+        node_metrics(),
+        reboot(),
+        node_metrics(),
+        set_a(1),
+    ];
+    property.every_in_cluster(vec![restart_clears_the_vote], |case| {
+        terms_rise(case)?;
+        keeps_data(case)
+    })
 }
 
 /// Generates `changes`, with a query of the metrics before the first change and after each change.
@@ -153,12 +167,6 @@ fn terms_rise(case: &Case<'_, Script>) -> Result<(), Violation> {
     Ok(())
 }
 
-/// R12, R14: each write makes the log longer, and is applied.
-pub fn metrics_indices_grow_with_each_write(property: &mut PropertyRunner<Script>) -> Verdict {
-    let batches = vec((1..20_u8).prop_map(fill), 1..4);
-    property.cases(6).forall_in_cluster(observed(batches), indices_grow)
-}
-
 /// Requires that between two queries, the lowest reported index grows by at least the number of
 /// acknowledged writes. It may grow by more, because a design may add entries of its own.
 fn indices_grow(case: &Case<'_, Script>) -> Result<(), Violation> {
@@ -186,15 +194,16 @@ fn indices_grow(case: &Case<'_, Script>) -> Result<(), Violation> {
     Ok(())
 }
 
-/// R12, R14: an isolated follower becomes a candidate and reports that role.
+/// R10: an isolated follower becomes a candidate and reports that role.
 pub fn isolated_follower_becomes_a_candidate(property: &mut PropertyRunner<Script>) -> Verdict {
     // At least one of these nodes is almost certainly a follower.
     let scripts = (1..=3).map(|node| vec![isolate(node), isolated_metrics()]).collect();
 
     let expected = "a candidate that knows no leader, with `is_leader()` false (or the former leader)";
-    property.every_in_cluster(scripts, |case| {
+    let verdict = property.every_in_cluster(scripts, |case| {
         check_each_response(case, expected, has_stopped_following)
-    })
+    });
+    property.require_progress(verdict, serves_requests())
 }
 
 /// Returns false if `response` shows an isolated node that still follows or names another leader.

@@ -1,63 +1,44 @@
-//! Checks of a cluster whose nodes all stop and start again.
+//! Checks of a cluster whose nodes stop and start again.
 
-use ex13_protocol::{NO_SNAPSHOTS, Script, Step, steps::*};
+use ex13_protocol::{LEADER, Script, Step, steps::*};
 use judge::{PropertyRunner, Verdict};
-use proptest::{collection::vec, prelude::*, sample::select};
+use proptest::{collection::vec, prelude::*};
 
 use crate::judge::failover::FREQUENT_SNAPSHOTS;
-use crate::judge::generators::{ending_with, get_a, leader_request, read_keys, set_a};
+use crate::judge::generators::{any_key, any_pause, ending_with, get_a, leader_request, read_keys, set_a};
 use crate::judge::in_cluster::{CLUSTER_RUNS_ON, InCluster};
 use crate::judge::model::keeps_data;
 
-/// R8: acknowledged writes survive a restart of all nodes.
+/// R12: acknowledged writes survive restarts of one node or of all nodes, and a stopped node
+/// returns no older value.
 pub fn acknowledged_writes_survive_a_cluster_restart(property: &mut PropertyRunner<Script>) -> Verdict {
+    let step = prop_oneof![
+        8 => leader_request(),
+        3 => Just(reboot()),
+        3 => (LEADER..=3).prop_map(stop),
+        1 => Just(rejoin()),
+        1 => any_pause(),
+        1 => any_key().prop_map(get_stopped),
+    ];
+    let generated = ending_with(vec(step, 1..16), [vec![reboot()], read_keys(get)].concat());
+
     let second_restart_loses_data = vec![set_a(1), reboot(), get_a(), set_a(2), reboot(), get_a()];
-    let refused_call_erases_data = [initialize_again(), change_to_nobody()].map(restart_lone_node_after);
-
-    property
-        .every_in_cluster(vec![second_restart_loses_data], keeps_data)
-        .and_then(|| property.every_unless_panic(refused_call_erases_data, keeps_data))
-        .and_then(|| {
-            let scripts = restarts_with(calls_refused_without_panic(property));
-            property.epilogue(CLUSTER_RUNS_ON);
-            property.cases(8).forall_in_cluster(scripts, keeps_data)
-        })
-}
-
-/// Returns a script in which a cluster of one node must keep its data through `call` and a restart.
-fn restart_lone_node_after(call: Step) -> Vec<Step> {
-    vec![
-        start_cluster(1, NO_SNAPSHOTS),
+    let stopped_node_reads_its_map = vec![
         set_a(1),
-        call,
+        stop(LEADER),
+        set_a(2),
+        get_stopped("a".into()),
+        stop(LEADER),
         get_a(),
-        reboot(),
-        get_a(),
-    ]
+    ];
+
+    property.epilogue(CLUSTER_RUNS_ON);
+    property
+        .every_in_cluster(vec![second_restart_loses_data, stopped_node_reads_its_map], keeps_data)
+        .and_then(|| property.cases(8).forall_in_cluster(generated, keeps_data))
 }
 
-/// Returns the calls that a cluster must refuse, except for the calls at which the submission
-/// panics. Such a panic loses no data, so other checks report it.
-fn calls_refused_without_panic(property: &mut PropertyRunner<Script>) -> Vec<Step> {
-    let mut calls = Vec::new();
-    for call in [initialize_again(), change_to_nobody(), change_at_follower()] {
-        if property.returns(&[start_cluster(3, NO_SNAPSHOTS), call.clone()]) {
-            calls.push(call);
-        }
-    }
-    calls
-}
-
-/// Generates requests between restarts and `refused_calls`. All keys are read after a last restart.
-fn restarts_with(refused_calls: Vec<Step>) -> impl Strategy<Value = Vec<Step>> {
-    let mut disturbances = vec![reboot(); 3];
-    disturbances.extend(refused_calls);
-
-    let step = prop_oneof![2 => leader_request(), 1 => select(disturbances)];
-    ending_with(vec(step, 1..16), [vec![reboot()], read_keys(get)].concat())
-}
-
-/// R8: a leader that resumes after a restart of all nodes returns no value that a write after its
+/// R12: a leader that resumes after a restart of all nodes returns no value that a write after its
 /// last snapshot has replaced.
 pub fn restarted_leader_serves_no_stale_read(property: &mut PropertyRunner<Script>) -> Verdict {
     // At most one of two consecutive writes is the last entry of a snapshot.

@@ -1,17 +1,16 @@
 //! Checks of the snapshots that state machines build, exchange and resume from.
 
 use ex13_protocol::{Contents, Op, Response, Script, Slot, Step, steps::*};
-use judge::{BURST, Case, PropertyRunner, Verdict, Violation, shrink};
+use judge::{Case, PropertyRunner, Verdict, Violation, shrink};
 use proptest::{collection::vec, prelude::*};
 use runner::schedule::Schedule;
 
 use crate::judge::generators::{KEYS, any_op, binary_value, ending_with, set_op};
 use crate::judge::model::keeps_state;
 use crate::judge::state_machine::{
-    SOURCE, TARGET, any_machine, apply_batch, matches_except_apply, read_related_keys, similar_memberships,
-    write_related_keys,
+    SOURCE, TARGET, any_machine, apply_batch, read_related_keys, similar_memberships, write_related_keys,
 };
-use crate::judge::{LONG_VALUE, QUICK_CASES, check_each_response, with_rule};
+use crate::judge::{LONG_VALUE, MANY, QUICK_CASES, check_each_response, with_rule};
 
 /// The machine that gets a snapshot from another machine's storage.
 const THIRD_MACHINE: Slot = 2;
@@ -20,7 +19,7 @@ const BUILT: Slot = 0;
 /// The slot of a snapshot that `get_current_snapshot` has returned.
 const FETCHED: Slot = 1;
 
-const RESUME_RULE: &str = "R8: `open` resumes from the newest snapshot, built or installed.";
+const RESUME_RULE: &str = "R12: `open` resumes from the newest snapshot, built or installed.";
 
 /// Reads every generated key on both machines.
 fn read_both_machines() -> Vec<Step> {
@@ -62,19 +61,13 @@ fn repeated_transfers(query: fn(Slot) -> Step) -> Vec<Step> {
 
 /// Generates steps in which one machine applies entries and sends a new snapshot to the other.
 fn any_transfer() -> impl Strategy<Value = Vec<Step>> {
-    (any_machine(), vec(any_op(), 1..6), any::<bool>()).prop_map(|(sender, ops, is_receiver_building)| {
-        let install = if is_receiver_building {
-            install_during_build
-        } else {
-            install_snapshot
-        };
-
+    (any_machine(), vec(any_op(), 1..6)).prop_map(|(sender, ops)| {
         // Only a machine that is behind installs a snapshot, so the sender applies two batches.
         vec![
             apply(sender, ops.clone()),
             apply(sender, ops),
             build_snapshot(sender, BUILT),
-            install(other_machine(sender), BUILT),
+            install_snapshot(other_machine(sender), BUILT),
         ]
     })
 }
@@ -149,7 +142,7 @@ fn stored_snapshot_changes(holder: Slot) -> Vec<Step> {
 fn large_map_is_cut() -> Vec<Step> {
     const SAMPLING_INTERVAL: usize = 47;
 
-    let keys: Vec<String> = (0..BURST).map(|number| format!("k{number}")).collect();
+    let keys: Vec<String> = (0..MANY).map(|number| format!("k{number}")).collect();
     let writes = keys.iter().map(|key| set_op(key, 1)).collect();
 
     let mut script = transfer_after(apply(SOURCE, writes));
@@ -170,19 +163,7 @@ pub fn install_snapshot_replaces_the_whole_state(property: &mut PropertyRunner<S
         .and_then(|| property.every(shrink::by_steps([similar_or_empty_snapshot_is_ignored]), keeps_state))
 }
 
-/// R7: the snapshot that was built or installed last is the current one.
-pub fn current_snapshot_is_the_last_built_or_installed(property: &mut PropertyRunner<Script>) -> Verdict {
-    let mut open_takes_the_snapshot_away = repeated_transfers(current_snapshot);
-    open_takes_the_snapshot_away.extend([reopen(TARGET), reopen(TARGET), current_snapshot(TARGET)]);
-    let learners_are_lost = repeated_transfers(applied_state);
-
-    property
-        .cases(QUICK_CASES)
-        .forall(snapshot_exchanges(current_snapshot), matches_except_apply)
-        .and_then(|| property.every([open_takes_the_snapshot_away, learners_are_lost], matches_except_apply))
-}
-
-/// R8, R7: `KvStateMachine::open` resumes at least from the last snapshot in the storage.
+/// R12: `KvStateMachine::open` resumes at least from the last snapshot in the storage.
 pub fn open_resumes_from_the_last_snapshot(property: &mut PropertyRunner<Script>) -> Verdict {
     let resumes = with_rule(RESUME_RULE, keeps_state);
     let generated = ending_with(snapshot_exchanges(reopen), read_both_machines());
@@ -224,9 +205,9 @@ pub fn snapshot_is_consistent_with_a_concurrent_apply(property: &mut PropertyRun
         .and_then(|| property.races(vec![build_reads_the_state_twice], snapshots_are_consistent))
 }
 
-/// Requires that each snapshot holds the data and the index of the same instant.
+/// Requires that each snapshot holds the effect of every entry that it claims to cover.
 fn snapshots_are_consistent(case: &Case<'_, Script>) -> Result<(), Violation> {
-    let expected = "index 1 with a = [1], or index 2 with a = [2]";
+    let expected = "index 1 with a = [1] or [2], or index 2 with a = [2]";
     check_each_response(case, expected, |response| match response {
         Response::build_after_apply(contents) => value_matches_index(contents),
         Response::build_during_apply(raced) => raced.results.iter().flatten().all(value_matches_index),
@@ -238,7 +219,8 @@ fn snapshots_are_consistent(case: &Case<'_, Script>) -> Result<(), Violation> {
 /// writes `[1]`, and entry 2 writes `[2]`.
 fn value_matches_index(snapshot: &Contents) -> bool {
     match snapshot.last_index {
-        Some(1) => snapshot.value_of_a == Some(vec![1]),
+        // Data that is ahead does no harm, because applying entry 2 again gives the same map.
+        Some(1) => matches!(snapshot.value_of_a.as_deref(), Some([1 | 2])),
         Some(2) => snapshot.value_of_a == Some(vec![2]),
         _ => false,
     }

@@ -39,7 +39,6 @@
 //! - Making a node a voter without first adding it as a learner, which openraft rejects, or keeping
 //!   removed voters.
 //! - Trusting `add_learner` to wait for the new node, or not implementing `save_committed`.
-//! - Passing an unvalidated configuration to openraft.
 //!
 //! # Example
 //!
@@ -76,9 +75,10 @@ mod tests;
 
 pub use config::{NodeInfo, Request, Response, TypeConfig};
 pub use error::RaftError;
-pub use log::{Entry, EntryPayload, LogId, LogState};
+pub use log::{Entry, LogId};
 pub use metrics::{RaftMetrics, RaftState};
 pub use network::{Connection, NetworkImpl, Router};
 pub use node::RaftNode;
+pub use openraft::EntryPayload;
 pub use state_machine::KvStateMachine;
 pub use storage::{MemStorage, StorageError};

@@ -2,14 +2,11 @@
 //!
 //! openraft's log IDs also include the leader's node ID, because it allows several leaders per term
 //! (votes are ordered by term, then by node). These types omit the node ID, and
-//! [`crate::MemStorage`] converts between the two forms.
+//! [`crate::MemStorage`] adds the node ID 0.
 
-use std::collections::{BTreeMap, BTreeSet};
-use std::fmt;
+use openraft::{CommittedLeaderId, EntryPayload, RaftTypeConfig};
 
-use openraft::{CommittedLeaderId, Membership, RaftTypeConfig};
-
-use crate::config::{NodeInfo, TypeConfig};
+use crate::config::TypeConfig;
 
 /// Where an entry is in the log, and in which term it was proposed.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -18,15 +15,6 @@ pub struct LogId {
     pub term: u64,
     /// The position.
     pub index: u64,
-}
-
-impl From<openraft::LogId<u64>> for LogId {
-    fn from(id: openraft::LogId<u64>) -> Self {
-        Self {
-            term: id.leader_id.term,
-            index: id.index,
-        }
-    }
 }
 
 impl From<LogId> for openraft::LogId<u64> {
@@ -43,76 +31,11 @@ pub struct Entry<C: RaftTypeConfig> {
     pub payload: EntryPayload<C>,
 }
 
-/// The content of a log entry.
-#[derive(Clone, Debug)]
-pub enum EntryPayload<C: RaftTypeConfig> {
-    /// A no-op, which a new leader appends to commit entries from earlier terms.
-    Blank,
-    /// A request of a client.
-    Normal(C::D),
-    /// A membership change, with the IDs of the new voters.
-    Membership(Vec<u64>),
-}
-
-// Implemented by hand because `derive` would omit the `C::D: Clone` bound that the payload needs.
-impl<C: RaftTypeConfig<D: Clone>> Clone for Entry<C> {
-    fn clone(&self) -> Self {
-        Self {
-            log_id: self.log_id,
-            payload: self.payload.clone(),
-        }
-    }
-}
-
-impl<C: RaftTypeConfig<D: fmt::Debug>> fmt::Debug for Entry<C> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Entry")
-            .field("log_id", &self.log_id)
-            .field("payload", &self.payload)
-            .finish()
-    }
-}
-
 impl From<Entry<TypeConfig>> for openraft::Entry<TypeConfig> {
     fn from(entry: Entry<TypeConfig>) -> Self {
-        let payload = match entry.payload {
-            EntryPayload::Blank => openraft::EntryPayload::Blank,
-            EntryPayload::Normal(request) => openraft::EntryPayload::Normal(request),
-            EntryPayload::Membership(voters) => {
-                let nodes = voters.iter().map(|id| (*id, NodeInfo::of(*id)));
-                let nodes: BTreeMap<u64, NodeInfo> = nodes.collect();
-                let voters: BTreeSet<u64> = voters.into_iter().collect();
-                openraft::EntryPayload::Membership(Membership::new(vec![voters], nodes))
-            }
-        };
         Self {
             log_id: entry.log_id.into(),
-            payload,
+            payload: entry.payload,
         }
     }
-}
-
-impl From<openraft::Entry<TypeConfig>> for Entry<TypeConfig> {
-    fn from(entry: openraft::Entry<TypeConfig>) -> Self {
-        let payload = match entry.payload {
-            openraft::EntryPayload::Blank => EntryPayload::Blank,
-            openraft::EntryPayload::Normal(request) => EntryPayload::Normal(request),
-            openraft::EntryPayload::Membership(membership) => {
-                EntryPayload::Membership(membership.voter_ids().collect())
-            }
-        };
-        Self {
-            log_id: entry.log_id.into(),
-            payload,
-        }
-    }
-}
-
-/// The bounds of the stored log.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct LogState {
-    /// The last entry that was purged because a snapshot holds its effect.
-    pub last_purged_log_id: Option<LogId>,
-    /// The last entry, or the last purged entry if the log is empty.
-    pub last_log_id: Option<LogId>,
 }

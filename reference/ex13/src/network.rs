@@ -53,8 +53,7 @@ impl Router {
     }
 
     /// Returns the connection factory for node `id`.
-    #[must_use]
-    pub fn connect(&self, id: u64) -> NetworkImpl {
+    pub(crate) fn connect(&self, id: u64) -> NetworkImpl {
         NetworkImpl {
             router: self.clone(),
             id,

@@ -35,9 +35,6 @@ impl RaftNode {
     /// Starts a node, restoring its state from `storage`. With empty storage, the node waits to be
     /// initialized or added to a cluster.
     pub async fn start(id: u64, config: Config, router: &Router, storage: MemStorage) -> Result<Self, RaftError> {
-        let config = config
-            .validate()
-            .map_err(|error| RaftError::Storage(error.to_string()))?;
         let state_machine = KvStateMachine::open(&storage).await?;
         let network = router.connect(id);
         let raft = Raft::new(id, Arc::new(config), network, storage, state_machine.clone()).await?;

@@ -11,7 +11,7 @@ use openraft::{OptionalSend, RaftLogReader, SnapshotMeta, Vote};
 use tokio::sync::RwLock;
 
 use crate::config::{NodeInfo, TypeConfig};
-use crate::log::{Entry, LogId, LogState};
+use crate::log::Entry;
 
 /// The error type of storage operations.
 pub type StorageError = openraft::StorageError<u64>;
@@ -71,29 +71,6 @@ impl MemStorage {
     pub async fn append_to_log(&mut self, entries: Vec<Entry<TypeConfig>>) -> Result<(), StorageError> {
         self.disk.write().await.append(entries.into_iter().map(Into::into));
         Ok(())
-    }
-
-    /// Removes the entry at `since.index` and all that follow.
-    pub async fn delete_conflict_logs(&mut self, since: LogId) -> Result<(), StorageError> {
-        self.disk.write().await.truncate(since.index);
-        Ok(())
-    }
-
-    /// Returns the IDs of the last purged entry and the last entry.
-    pub async fn get_log_state(&mut self) -> Result<LogState, StorageError> {
-        let disk = self.disk.read().await;
-        Ok(LogState {
-            last_purged_log_id: disk.purged.map(Into::into),
-            last_log_id: disk.last().map(Into::into),
-        })
-    }
-
-    /// Returns the stored entries whose indices are in `range`.
-    pub async fn try_get_log_entries<RB: RangeBounds<u64> + Clone + Send + Sync>(
-        &mut self,
-        range: RB,
-    ) -> Result<Vec<Entry<TypeConfig>>, StorageError> {
-        Ok(self.disk.read().await.entries(range).map(Into::into).collect())
     }
 
     pub(crate) async fn snapshot(&self) -> Option<StoredSnapshot> {

@@ -21,6 +21,8 @@ use openraft::{
 };
 use serde::{Deserialize, Serialize};
 
+pub use openraft::EntryPayload;
+
 openraft::declare_raft_types!(
     /// The types over which openraft is generic.
     pub TypeConfig:
@@ -55,7 +57,7 @@ pub enum Request {
 pub enum Response {
     /// The request succeeded.
     Ok,
-    /// The value that `Delete` removed.
+    /// A value, or its absence.
     Value(Option<Vec<u8>>),
     /// The request cannot be executed.
     Error(String),
@@ -87,25 +89,6 @@ pub struct Entry<C: RaftTypeConfig> {
     pub payload: EntryPayload<C>,
 }
 
-/// The contents of an entry.
-pub enum EntryPayload<C: RaftTypeConfig> {
-    /// No contents.
-    Blank,
-    /// A request.
-    Normal(C::D),
-    /// The voters.
-    Membership(Vec<u64>),
-}
-
-/// The two ends of the log.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct LogState {
-    /// The last purged entry.
-    pub last_purged_log_id: Option<LogId>,
-    /// The last entry (R4).
-    pub last_log_id: Option<LogId>,
-}
-
 /// A storage error.
 pub type StorageError = openraft::StorageError<u64>;
 
@@ -124,24 +107,6 @@ impl MemStorage {
 
     /// Appends entries that extend the log.
     pub async fn append_to_log(&mut self, entries: Vec<Entry<TypeConfig>>) -> Result<(), StorageError> {
-        todo!()
-    }
-
-    /// Deletes the entry at this index and those after it.
-    pub async fn delete_conflict_logs(&mut self, since: LogId) -> Result<(), StorageError> {
-        todo!()
-    }
-
-    /// Returns the two ends of the log.
-    pub async fn get_log_state(&mut self) -> Result<LogState, StorageError> {
-        todo!()
-    }
-
-    /// Returns the entries in a range of indices.
-    pub async fn try_get_log_entries<RB: RangeBounds<u64> + Clone + Send + Sync>(
-        &mut self,
-        range: RB,
-    ) -> Result<Vec<Entry<TypeConfig>>, StorageError> {
         todo!()
     }
 }
@@ -198,7 +163,7 @@ pub struct KvStateMachine {
 }
 
 impl KvStateMachine {
-    /// Opens the state machine from the storage's last snapshot (R8).
+    /// Creates the state machine of the node that has this storage.
     pub async fn open(storage: &MemStorage) -> Result<Self, StorageError> {
         todo!()
     }
@@ -274,11 +239,6 @@ impl Router {
     pub fn reconnect(&self, id: u64) {
         todo!()
     }
-
-    /// Returns the network as seen from a node.
-    pub fn connect(&self, id: u64) -> NetworkImpl {
-        todo!()
-    }
 }
 
 /// The network as seen from a node; creates the connections to its peers.
@@ -330,17 +290,17 @@ pub struct RaftNode {
 }
 
 impl RaftNode {
-    /// Creates a single-node cluster on a network of its own (R1).
+    /// Creates a single-node cluster (R1).
     pub async fn new(id: u64, config: Config) -> Result<Self, RaftError> {
         todo!()
     }
 
-    /// Starts a node on a network, with the contents of its storage (R1, R8).
+    /// Starts a node on a router. The node belongs to no cluster yet.
     pub async fn start(id: u64, config: Config, router: &Router, storage: MemStorage) -> Result<Self, RaftError> {
         todo!()
     }
 
-    /// Forms a cluster of these nodes (R1).
+    /// Forms a cluster of these nodes.
     pub async fn initialize(&self, members: Vec<u64>) -> Result<(), RaftError> {
         todo!()
     }
@@ -355,12 +315,12 @@ impl RaftNode {
         todo!()
     }
 
-    /// Makes these nodes the voters (R10).
+    /// Makes these nodes the voters (R9).
     pub async fn change_membership(&self, members: Vec<u64>) -> Result<(), RaftError> {
         todo!()
     }
 
-    /// Returns the node's current state (R12).
+    /// Returns the node's current state (R10).
     pub fn metrics(&self) -> RaftMetrics {
         todo!()
     }
@@ -372,11 +332,6 @@ impl RaftNode {
 
     /// Returns the leader, as far as the node knows.
     pub fn current_leader(&self) -> Option<u64> {
-        todo!()
-    }
-
-    /// Stops the node (R13).
-    pub async fn shutdown(&self) -> Result<(), RaftError> {
         todo!()
     }
 }
@@ -423,4 +378,13 @@ pub enum RaftError {
     /// A failure that involves other nodes.
     #[error("Network error: {0}")]
     Network(String),
+}
+
+// Optional extension: you may leave this `todo!()` or delete the method.
+
+impl RaftNode {
+    /// Stops the node (R12).
+    pub async fn shutdown(&self) -> Result<(), RaftError> {
+        todo!()
+    }
 }

@@ -2,7 +2,7 @@
 
 use std::ops::RangeInclusive;
 
-use ex13_protocol::{EntryId, LogEnds, LogPositions, NO_PROPOSER, Op, Record, Response, Script, Step};
+use ex13_protocol::{EntryId, LogEnds, LogPositions, Op, Record, Response, Script, Step};
 use judge::{Case, Violation, ensure};
 
 /// Requires that openraft finds the entries that were appended and neither truncated nor purged.
@@ -12,9 +12,7 @@ pub fn keeps_entries(case: &Case<'_, Script>) -> Result<(), Violation> {
         match (step, response) {
             (Step::start_at_zero {}, _) => log.positions.starts_at_zero = true,
             (Step::append { term, node, ops }, Response::append(true)) => log.append(*term, *node, ops),
-            (Step::append_to_log { term, ops }, Response::append_to_log(true)) => log.append(*term, NO_PROPOSER, ops),
             (Step::truncate { count }, Response::truncate(true)) => log.truncate(*count),
-            (Step::delete_conflict_logs { count }, Response::delete_conflict_logs(true)) => log.truncate(*count),
             (Step::purge { count }, Response::purge(true)) => {
                 log.positions.purge(*count);
             }
@@ -69,12 +67,8 @@ impl Log {
         let found = self.without_purged(found);
 
         for position in 0..expected.len().max(found.len()) {
-            let is_right = match (expected.get(position), found.get(position)) {
-                (Some(expected), Some(found)) => is_same_id(expected.id, found.id) && expected.op == found.op,
-                _ => false,
-            };
             ensure!(
-                is_right,
+                expected.get(position) == found.get(position),
                 Violation::new(
                     at,
                     describe_entry(&expected, position),
@@ -92,21 +86,10 @@ impl Log {
     }
 }
 
-/// Compares IDs. If the course's method has appended the entry, any proposing node is accepted.
-fn is_same_id(expected: EntryId, actual: EntryId) -> bool {
-    let is_same_node = expected.node == NO_PROPOSER || expected.node == actual.node;
-    is_same_node && expected.term == actual.term && expected.index == actual.index
-}
-
 /// Checks the ID that step `at` has reported in `field`.
 fn check_id(at: usize, field: &str, expected: Option<EntryId>, actual: Option<EntryId>) -> Result<(), Violation> {
-    let is_right = match (expected, actual) {
-        (Some(expected), Some(actual)) => is_same_id(expected, actual),
-        (None, None) => true,
-        _ => false,
-    };
     ensure!(
-        is_right,
+        expected == actual,
         Violation::new(at, format!("`{field}` is {expected:?}"), format!("{actual:?}"))
     );
     Ok(())

@@ -75,12 +75,6 @@ impl MemStorage {
         Ok(())
     }
 
-    /// Supprime l'entrée de cet indice et les suivantes.
-    pub async fn delete_conflict_logs(&mut self, since: LogId) -> Result<(), StorageError> {
-        self.lock().truncate(since.index);
-        Ok(())
-    }
-
     /// Les deux bouts du journal.
     pub async fn get_log_state(&mut self) -> Result<LogState, StorageError> {
         let inner = self.lock();
@@ -88,14 +82,6 @@ impl MemStorage {
             last_purged_log_id: inner.purged.map(LogId::of),
             last_log_id: inner.last().map(LogId::of),
         })
-    }
-
-    /// Les entrées d'une plage d'indices.
-    pub async fn try_get_log_entries<RB: RangeBounds<u64> + Clone + Send + Sync>(
-        &mut self,
-        range: RB,
-    ) -> Result<Vec<Entry<TypeConfig>>, StorageError> {
-        Ok(self.lock().slice(&range).into_iter().map(types::short).collect())
     }
 }
 

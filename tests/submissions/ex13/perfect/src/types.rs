@@ -1,9 +1,9 @@
 //! Les types du consensus et du journal.
 
-use std::fmt::{self, Debug, Formatter};
 use std::io::Cursor;
 
-use openraft::{CommittedLeaderId, Membership, RaftTypeConfig};
+pub use openraft::EntryPayload;
+use openraft::{CommittedLeaderId, RaftTypeConfig};
 use serde::{Deserialize, Serialize};
 
 /// Les types sur lesquels openraft est générique.
@@ -88,70 +88,11 @@ pub struct Entry<C: RaftTypeConfig> {
     pub payload: EntryPayload<C>,
 }
 
-/// Contenu d'une entrée.
-pub enum EntryPayload<C: RaftTypeConfig> {
-    /// Rien.
-    Blank,
-    /// Une requête.
-    Normal(C::D),
-    /// Les votants.
-    Membership(Vec<u64>),
-}
-
-impl<C: RaftTypeConfig> Clone for Entry<C>
-where
-    C::D: Clone,
-{
-    fn clone(&self) -> Self {
-        let payload = match &self.payload {
-            EntryPayload::Blank => EntryPayload::Blank,
-            EntryPayload::Normal(request) => EntryPayload::Normal(request.clone()),
-            EntryPayload::Membership(voters) => EntryPayload::Membership(voters.clone()),
-        };
-        Self {
-            log_id: self.log_id,
-            payload,
-        }
-    }
-}
-
-impl<C: RaftTypeConfig> Debug for Entry<C>
-where
-    C::D: Debug,
-{
-    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        match &self.payload {
-            EntryPayload::Blank => write!(f, "{:?}: blank", self.log_id),
-            EntryPayload::Normal(request) => write!(f, "{:?}: {request:?}", self.log_id),
-            EntryPayload::Membership(voters) => write!(f, "{:?}: {voters:?}", self.log_id),
-        }
-    }
-}
-
 /// Vers l'entrée d'openraft.
 pub(crate) fn full(entry: Entry<TypeConfig>) -> openraft::Entry<TypeConfig> {
     openraft::Entry {
         log_id: entry.log_id.full(),
-        payload: match entry.payload {
-            EntryPayload::Blank => openraft::EntryPayload::Blank,
-            EntryPayload::Normal(request) => openraft::EntryPayload::Normal(request),
-            EntryPayload::Membership(voters) => {
-                let nodes = voters.iter().map(|id| (*id, info(*id))).collect::<std::collections::BTreeMap<_, _>>();
-                openraft::EntryPayload::Membership(Membership::new(vec![voters.into_iter().collect()], nodes))
-            }
-        },
-    }
-}
-
-/// Vers l'entrée du cours.
-pub(crate) fn short(entry: &openraft::Entry<TypeConfig>) -> Entry<TypeConfig> {
-    Entry {
-        log_id: LogId::of(entry.log_id),
-        payload: match &entry.payload {
-            openraft::EntryPayload::Blank => EntryPayload::Blank,
-            openraft::EntryPayload::Normal(request) => EntryPayload::Normal(request.clone()),
-            openraft::EntryPayload::Membership(membership) => EntryPayload::Membership(membership.voter_ids().collect()),
-        },
+        payload: entry.payload,
     }
 }
 
