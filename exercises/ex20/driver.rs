@@ -7,12 +7,9 @@ mod systems;
 mod vocabulary;
 
 use ex20::{DistributedSystem, FailureDetector, NetworkSimulator, PartialFailureHandler};
-use ex20_protocol::{
-    Attempt, CONTENT, Delivery, Detector, Failure, Fundamentals, Handler, Node, Preset, RetryLog, State, Tally, Timed,
-};
+use ex20_protocol::{Attempt, CONTENT, Delivery, Failure, Fundamentals, Node, RetryLog, State, Tally, Timed};
 use runner::aio::{Flavor, Runtime};
-use runner::schedule::{Raced, Schedule};
-use std::sync::Arc;
+use std::rc::Rc;
 
 /// The values of the network's public fields.
 #[derive(Clone, Copy, Default)]
@@ -28,8 +25,7 @@ pub struct Driver {
     /// Runs in virtual time.
     runtime: Runtime,
     settings: Settings,
-    network: Option<Arc<NetworkSimulator>>,
-    detector: Option<FailureDetector>,
+    network: Option<Rc<NetworkSimulator>>,
     handler: Option<PartialFailureHandler>,
     system: Option<DistributedSystem>,
 }
@@ -40,7 +36,6 @@ impl Default for Driver {
             runtime: Runtime::new(Flavor::Paused),
             settings: Settings::default(),
             network: None,
-            detector: None,
             handler: None,
             system: None,
         }
@@ -56,50 +51,18 @@ impl Fundamentals for Driver {
         vocabulary::reasons()
     }
 
-    fn challenges(&mut self) -> Vec<u8> {
-        vocabulary::challenges()
-    }
-
-    fn clone_failure(&mut self, failure: Failure) -> Failure {
-        let mode = vocabulary::to_failure_mode(failure);
-        vocabulary::from_failure_mode(mode.clone())
-    }
-
-    fn compare_states(&mut self) -> Vec<bool> {
-        vocabulary::compare_states()
-    }
-
-    fn errors(&mut self) -> Vec<Delivery> {
-        messages::errors()
-    }
-
-    fn reliable(&mut self) -> Preset {
-        messages::preset(&NetworkSimulator::reliable())
-    }
-
-    fn unreliable(&mut self) -> Preset {
-        messages::preset(&NetworkSimulator::unreliable())
-    }
-
     fn network(&mut self, loss: f64, partition: f64, min_ms: u64, max_ms: u64) {
         self.settings = Settings {
             loss,
             partition,
             min_ms,
-            max_ms,
+            // Shrinking may put the bounds out of order.
+            max_ms: max_ms.max(min_ms),
         };
     }
 
     fn traffic(&mut self, times: u16) -> Tally {
         messages::traffic(self, times)
-    }
-
-    fn new_network_traffic(&mut self) -> u32 {
-        messages::new_network_traffic(self)
-    }
-
-    fn race_messages(&mut self, schedule: Schedule) -> Raced<Delivery> {
-        messages::race(self, schedule)
     }
 
     fn latencies(&mut self, times: u16) -> Vec<u64> {
@@ -114,10 +77,6 @@ impl Fundamentals for Driver {
         messages::four_together(self)
     }
 
-    fn tasks(&mut self, count: u16) -> Timed<Tally> {
-        messages::tasks(self, count)
-    }
-
     fn send_within(&mut self, limit_ms: u64) -> Timed<Delivery> {
         messages::send_within(self, limit_ms)
     }
@@ -126,41 +85,13 @@ impl Fundamentals for Driver {
         messages::traffic_with_timeout(self, times)
     }
 
-    fn new_detector(&mut self, timeout_ms: u64) -> Detector {
-        detectors::fields(&FailureDetector::new(timeout_ms))
-    }
-
     fn ask_new(&mut self, timeout: u8, node: Node, silence: u8) -> bool {
         let timeout_ms = detectors::hours(timeout).as_millis() as u64;
         detectors::ask(&FailureDetector::new(timeout_ms), node, silence)
     }
 
-    fn ask_configured(&mut self, timeout: u8, interval: u8, threshold: u8, node: Node, silence: u8) -> bool {
-        let detector = self.detector.get_or_insert_with(|| FailureDetector::new(1));
-        detector.timeout = detectors::hours(timeout);
-        detector.heartbeat_interval = detectors::hours(interval);
-        detector.suspicion_threshold = u32::from(threshold);
-        detectors::ask(detector, node, silence)
-    }
-
     fn ask_new_ms(&mut self, timeout_ms: u64, silence_ms: u64) -> Option<bool> {
         detectors::ask_near_limit(&FailureDetector::new(timeout_ms), timeout_ms, silence_ms)
-    }
-
-    fn ask_configured_ms(&mut self, fields: Detector, silence_ms: u64) -> Option<bool> {
-        detectors::ask_near_limit(&detectors::with_fields(fields), fields.limit_ms(), silence_ms)
-    }
-
-    fn ask_ahead(&mut self, timeout_ms: u64) -> bool {
-        detectors::ask_ahead(&FailureDetector::new(timeout_ms))
-    }
-
-    fn new_handler(&mut self) -> Handler {
-        let handler = PartialFailureHandler::new();
-        Handler {
-            retry_count: handler.retry_count,
-            backoff_base_ms: handler.backoff_base_ms,
-        }
     }
 
     fn retry(&mut self, count: u32, base_ms: u64, attempts: Vec<Attempt>) -> RetryLog {
@@ -169,14 +100,6 @@ impl Fundamentals for Driver {
 
     fn retry_together(&mut self, count: u32, base_ms: u64, attempts: Vec<Attempt>) -> Vec<RetryLog> {
         retries::retry_together(self, count, base_ms, attempts)
-    }
-
-    fn retry_in_a_task(&mut self, count: u32, base_ms: u64, attempts: Vec<Attempt>) -> RetryLog {
-        retries::retry_in_a_task(self, count, base_ms, attempts)
-    }
-
-    fn retry_messages(&mut self, times: u16, count: u32) -> Tally {
-        retries::retry_messages(self, times, count)
     }
 
     fn system(&mut self, states: Vec<State>) {

@@ -4,11 +4,8 @@
 //! correct count once in 10^12. Each fixed script is named after the mistake that it catches.
 //! `notes.md` lists the designs that must pass.
 
-mod backoff;
-mod concurrency;
 mod deadlines;
 mod detector;
-mod detector_queries;
 mod injection;
 mod latency;
 mod network_model;
@@ -20,7 +17,6 @@ mod retry_model;
 mod retry_safety;
 mod retry_scripts;
 mod system_model;
-mod system_safety;
 mod vocabulary;
 
 use ex20_protocol::Script;

@@ -2,7 +2,6 @@
 //!
 //! Times are virtual milliseconds, except for the ages of heartbeats, which use the real clock.
 
-use runner::schedule::{Raced, Schedule};
 use serde::{Deserialize, Serialize};
 
 /// The index of a node; see [`name`].
@@ -11,19 +10,12 @@ pub type Node = u16;
 /// The content of a message that is sent on its own.
 pub const CONTENT: u32 = 7;
 
-/// Returns the ID of a node: `n2` for node 2, apart from a few IDs that are easy to confuse.
+/// The time around a detector's timeout in which either answer is accepted.
+pub const MARGIN_MS: u64 = 20;
+
+/// Returns the ID of a node, such as `n2`.
 pub fn name(node: Node) -> String {
-    match node {
-        5 => "N1".to_owned(),
-        6 => "n1 ".to_owned(),
-        7 => String::new(),
-        8 => "n01".to_owned(),
-        9 => "é.n1".to_owned(),
-        11 => "n1:80".to_owned(),
-        // Two long IDs that differ only in their last byte.
-        13 | 14 => format!("{}{node}", "rack.".repeat(13)),
-        _ => format!("n{node}"),
-    }
+    format!("n{node}")
 }
 
 /// The outcome of sending a message.
@@ -60,19 +52,6 @@ pub struct Tally {
     pub other: u32,
 }
 
-/// A network's fields, with rates rounded to six decimals.
-#[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
-pub struct Preset {
-    /// `packet_loss_rate`.
-    pub loss: f64,
-    /// `partition_probability`.
-    pub partition: f64,
-    /// `min_latency_ms`.
-    pub min_ms: u64,
-    /// `max_latency_ms`.
-    pub max_ms: u64,
-}
-
 /// The outcome of a call, and the time that the call took.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Timed<T> {
@@ -80,34 +59,6 @@ pub struct Timed<T> {
     pub outcome: T,
     /// The time, in milliseconds.
     pub took_ms: u64,
-}
-
-/// A detector's fields.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Detector {
-    /// `timeout`, in microseconds.
-    pub timeout_us: u64,
-    /// `heartbeat_interval`, in microseconds.
-    pub interval_us: u64,
-    /// `suspicion_threshold`.
-    pub threshold: u32,
-}
-
-impl Detector {
-    /// Returns the larger of the two limits, rounded down to milliseconds.
-    pub fn limit_ms(self) -> u64 {
-        let missed_heartbeats_us = self.interval_us * u64::from(self.threshold);
-        self.timeout_us.max(missed_heartbeats_us) / 1000
-    }
-}
-
-/// A retry handler's fields.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Handler {
-    /// The number of calls in all.
-    pub retry_count: u32,
-    /// The first delay.
-    pub backoff_base_ms: u64,
 }
 
 /// The planned behaviour of one call of an operation that is retried.
@@ -163,8 +114,6 @@ pub enum Behavior {
     SelectivelyRespond,
     /// `Impersonate`.
     Impersonate,
-    /// A variant that the statement does not list.
-    Other,
 }
 
 /// `FailureMode`.
@@ -176,8 +125,6 @@ pub enum Failure {
     Byzantine(Node, Behavior),
     /// `FailStop`.
     FailStop(Node),
-    /// A variant that the statement does not list.
-    Other,
 }
 
 impl std::fmt::Debug for Failure {
@@ -192,7 +139,6 @@ impl std::fmt::Debug for Failure {
                 write!(f, "Byzantine {{ node_id: {:?}, behavior: {behavior:?} }}", name(*node))
             }
             Self::FailStop(node) => write!(f, "FailStop {{ node_id: {:?} }}", name(*node)),
-            Self::Other => f.write_str("Other"),
         }
     }
 }
@@ -237,71 +183,33 @@ runner::protocol! {
         fn fallacies() -> Vec<String> => "[Fallacies::network_is_reliable(), Fallacies::latency_is_zero(), /* and so on */]";
         /// Returns the texts of the five reasons.
         fn reasons() -> Vec<String> => "[distribution_reasons::SCALABILITY, distribution_reasons::AVAILABILITY, /* and so on */]";
-        /// Clones each challenge and returns the index of its variant.
-        fn challenges() -> Vec<u8> => "[DistributedChallenge::NetworkPartition, DistributedChallenge::ClockSkew, /* and so on */].clone()";
-        /// Clones a failure mode.
-        fn clone_failure(failure: Failure) -> Failure => "FailureMode::{failure:?}.clone()";
-        /// Compares each state with a clone of each state.
-        fn compare_states() -> Vec<bool> => "/* NodeState::{{Healthy, Degraded, Failed, Partitioned}} */ state == other.clone()";
-        /// Returns the four errors.
-        fn errors() -> Vec<Delivery> => "[NetworkError::PacketLost, NetworkError::Partitioned, NetworkError::Timeout, NetworkError::ConnectionRefused]";
 
-        /// Returns the fields of `reliable()`.
-        fn reliable() -> Preset => "NetworkSimulator::reliable()";
-        /// Returns the fields of `unreliable()`.
-        fn unreliable() -> Preset => "NetworkSimulator::unreliable()";
         /// Sets the network's public fields.
         fn network(loss: f64, partition: f64, min_ms: u64, max_ms: u64) => "network.packet_loss_rate = {loss:?}; network.partition_probability = {partition:?}; network.min_latency_ms = {min_ms}; network.max_latency_ms = {max_ms};";
         /// Sends `times` messages, one after another.
         fn traffic(times: u16) -> Tally => "/* {times} times */ network.send_message(number).await";
-        /// Sends 32 messages through a new network with the current settings. Bit `k` of the result
-        /// is set if message `k` arrives.
-        fn new_network_traffic() -> u32 => "/* a new network with these fields, 32 times */ network.send_message(number).await.is_ok() /* as bits */";
         /// Sends `times` messages and returns the latencies of the messages that arrive.
         fn latencies(times: u16) -> Vec<u64> => "/* {times} times */ let before = Instant::now(); network.send_message(number).await; before.elapsed()";
         /// Sends a message of a type that can neither be copied nor compared.
         fn send_opaque(text: String) -> Option<String> => "network.send_message(Opaque({text:?})).await.ok()";
         /// Sends four messages concurrently.
         fn four_together() -> Timed<Vec<Delivery>> => "tokio::join!(network.send_message(0), network.send_message(1), network.send_message(2), network.send_message(3))";
-        /// Sends each message from a task of its own, all at the same time.
-        fn tasks(count: u16) -> Timed<Tally> => "/* {count} times */ tokio::spawn(async move {{ network.send_message(number).await }})";
-        /// Sends two messages on two threads.
-        fn race_messages(schedule: Schedule) -> Raced<Delivery> => "race(|| network.send_message(0), || network.send_message(1))";
         /// Sends a message with a deadline.
         fn send_within(limit_ms: u64) -> Timed<Delivery> => { format!("network.send_with_timeout({CONTENT}, Duration::from_millis({limit_ms})).await") };
         /// Like `traffic`, with a deadline that is never reached.
         fn traffic_with_timeout(times: u16) -> Tally => "/* {times} times */ network.send_with_timeout(number, Duration::MAX).await";
 
-        /// Returns the fields of a new detector.
-        fn new_detector(timeout_ms: u64) -> Detector => "FailureDetector::new({timeout_ms})";
         /// Asks a new detector about a node that has been silent. Times are in hours.
         fn ask_new(timeout: u8, node: Node, silence: u8) -> bool => { format!("FailureDetector::new({timeout} * HOUR_MS).{}", render_query(*node, *silence)) };
-        /// Sets the fields of the script's detector, and asks that detector. Times are in hours.
-        fn ask_configured(timeout: u8, interval: u8, threshold: u8, node: Node, silence: u8) -> bool => {
-            format!("detector.timeout = {timeout} * HOUR; detector.heartbeat_interval = {interval} * HOUR; detector.suspicion_threshold = {threshold}; detector.{}", render_query(*node, *silence))
-        };
         /// Like `ask_new`, in milliseconds. Returns `None` if the host was too slow to tell.
         fn ask_new_ms(timeout_ms: u64, silence_ms: u64) -> Option<bool> => "FailureDetector::new({timeout_ms}).is_node_alive(\"n0\", Instant::now() - Duration::from_millis({silence_ms})).await";
-        /// Like `ask_new_ms`, for a detector with these fields.
-        fn ask_configured_ms(fields: Detector, silence_ms: u64) -> Option<bool> => {
-            let Detector { timeout_us, interval_us, threshold } = fields;
-            format!("detector.timeout = Duration::from_micros({timeout_us}); detector.heartbeat_interval = Duration::from_micros({interval_us}); detector.suspicion_threshold = {threshold}; detector.is_node_alive(\"n0\", Instant::now() - Duration::from_millis({silence_ms})).await")
-        };
-        /// Asks a new detector about a heartbeat that is an hour ahead of the local clock.
-        fn ask_ahead(timeout_ms: u64) -> bool => "FailureDetector::new({timeout_ms}).is_node_alive(\"n0\", Instant::now() + HOUR).await";
 
-        /// Returns the fields of a new handler.
-        fn new_handler() -> Handler => "PartialFailureHandler::new()";
         /// Retries an operation that follows `attempts` and then repeats the last attempt.
         fn retry(count: u32, base_ms: u64, attempts: Vec<Attempt>) -> RetryLog => { format!("{} handler.with_retry(/* calls: {attempts:?} */).await", render_handler(*count, *base_ms)) };
         /// Like `retry`, twice at once on the same handler.
         fn retry_together(count: u32, base_ms: u64, attempts: Vec<Attempt>) -> Vec<RetryLog> => {
             format!("{} tokio::join!(handler.with_retry(f), handler.with_retry(g)) /* calls of each: {attempts:?} */", render_handler(*count, *base_ms))
         };
-        /// Like `retry`, in a spawned task.
-        fn retry_in_a_task(count: u32, base_ms: u64, attempts: Vec<Attempt>) -> RetryLog => "tokio::spawn(async move {{ PartialFailureHandler {{ retry_count: {count}, backoff_base_ms: {base_ms} }}.with_retry(/* calls: {attempts:?} */).await }})";
-        /// Sends `times` messages with up to `count` attempts each.
-        fn retry_messages(times: u16, count: u32) -> Tally => "/* {times} times */ PartialFailureHandler {{ retry_count: {count}, backoff_base_ms: 1 }}.with_retry(|| Box::pin(async move {{ network.send_message(number).await }})).await";
 
         /// Creates a system with nodes in these states and the current network settings.
         fn system(states: Vec<State>) => "let mut system = DistributedSystem {{ nodes: /* from n0: {states:?} */, network }};";
@@ -324,7 +232,6 @@ runner::protocol! {
 /// The objects that a script may use without creating them.
 const DEFAULTS: &[&str] = &[
     "let mut network = NetworkSimulator::reliable();",
-    "let mut detector = FailureDetector::new(1);",
     "let mut handler = PartialFailureHandler::new();",
     "let mut system = DistributedSystem { nodes: vec![], network: NetworkSimulator::reliable() };",
 ];

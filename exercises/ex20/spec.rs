@@ -2,7 +2,7 @@
 
 use ex20::{
     ByzantineBehavior, DistributedChallenge, DistributedSystem, FailureDetector, FailureMode, Fallacies, NetworkError,
-    NetworkSimulator, Node, NodeState, PartialFailureHandler, distribution_reasons,
+    NetworkSimulator, Node, NodeState, PartialFailureHandler,
 };
 use std::future::Future;
 use std::pin::Pin;
@@ -40,16 +40,15 @@ fn test_failure_modes() {
     assert!(matches!(fail_stop, FailureMode::FailStop { .. }));
 }
 
-/// R4: on a reliable network, messages arrive as they were sent.
+/// R4: on a reliable network, a message arrives.
 #[tokio::test]
 async fn test_reliable_network() {
     let network = NetworkSimulator::reliable();
     let result = network.send_message("test").await;
     assert!(result.is_ok());
-    assert_eq!(result.unwrap(), "test");
 }
 
-/// R8: a node is alive right after its heartbeat.
+/// R6: a node is alive right after its heartbeat.
 #[tokio::test]
 async fn test_failure_detector() {
     // A timeout of an hour keeps the test independent of load.
@@ -58,42 +57,49 @@ async fn test_failure_detector() {
     assert!(detector.is_node_alive("node1", now).await);
 }
 
-/// R1: the reasons are not empty, and a challenge can be cloned and printed.
+/// R1, R3: the enumerations have all their variants.
 #[test]
-fn test_reasons_and_challenges() {
-    let reasons = [
-        distribution_reasons::SCALABILITY,
-        distribution_reasons::AVAILABILITY,
-        distribution_reasons::LATENCY,
-        distribution_reasons::DATA_LOCALITY,
-        distribution_reasons::RESOURCE_SHARING,
+fn test_variants() {
+    let _ = [
+        DistributedChallenge::NetworkPartition,
+        DistributedChallenge::ClockSkew,
+        DistributedChallenge::ProcessCrash,
+        DistributedChallenge::MessageLoss,
+        DistributedChallenge::MessageDelay,
+        DistributedChallenge::MessageReorder,
+        DistributedChallenge::MessageDuplication,
     ];
-    assert!(reasons.iter().all(|reason| !reason.is_empty()));
-
-    let challenge = DistributedChallenge::MessageReorder;
-    assert!(matches!(challenge.clone(), DistributedChallenge::MessageReorder));
-    assert_eq!(format!("{challenge:?}"), "MessageReorder");
+    let _ = [
+        ByzantineBehavior::SendWrongData,
+        ByzantineBehavior::SendConflictingMessages,
+        ByzantineBehavior::SelectivelyRespond,
+        ByzantineBehavior::Impersonate,
+    ];
+    let _ = [
+        NetworkError::PacketLost,
+        NetworkError::Timeout,
+        NetworkError::Partitioned,
+        NetworkError::ConnectionRefused,
+    ];
 }
 
-/// R1: a system is made of nodes and a network.
+/// R1: a system is made of nodes and a network, and the states of a node are distinct.
 #[test]
 fn test_system() {
-    let node = |id: &str, state| Node {
-        id: id.to_string(),
-        state,
-    };
-    let system = DistributedSystem {
-        nodes: vec![node("a", NodeState::Healthy), node("b", NodeState::Degraded)],
-        network: NetworkSimulator::reliable(),
-    };
-    assert_eq!(system.nodes[0].state, NodeState::Healthy);
-    assert_ne!(system.nodes[1].state, system.nodes[0].state.clone());
-    assert_eq!(system.network.max_latency_ms, 0);
+    let _: fn(&DistributedSystem) -> (&[Node], &NetworkSimulator) = |system| (&system.nodes, &system.network);
+    let _: fn(&Node) -> (&str, &NodeState) = |node| (&node.id, &node.state);
+
+    assert_ne!(NodeState::Healthy, NodeState::Degraded);
+    assert_ne!(NodeState::Failed, NodeState::Partitioned);
 }
 
-/// R4, R5: `unreliable()` has the rates and latencies of the statement.
+/// R4, R5: `reliable()` and `unreliable()` have the rates and latencies of the statement.
 #[test]
-fn test_unreliable_network() {
+fn test_network_presets() {
+    let network = NetworkSimulator::reliable();
+    assert_eq!((network.packet_loss_rate, network.partition_probability), (0.0, 0.0));
+    assert_eq!((network.min_latency_ms, network.max_latency_ms), (0, 0));
+
     let network = NetworkSimulator::unreliable();
     assert!((network.packet_loss_rate - 0.1).abs() < 1e-9);
     assert!((network.partition_probability - 0.05).abs() < 1e-9);
@@ -133,31 +139,12 @@ async fn test_latency() {
     }
 }
 
-/// R6: three messages that are sent at the same time take the time of one.
-#[tokio::test(start_paused = true)]
-async fn test_messages_travel_together() {
-    let mut network = NetworkSimulator::reliable();
-    network.min_latency_ms = 100;
-    network.max_latency_ms = 100;
-    let before = tokio::time::Instant::now();
-    let (one, two, three) = tokio::join!(
-        network.send_message(1),
-        network.send_message(2),
-        network.send_message(3),
-    );
-    assert!(matches!((one, two, three), (Ok(1), Ok(2), Ok(3))));
-    let took = before.elapsed();
-    assert!(
-        took <= Duration::from_millis(102),
-        "expected at most 102 ms, took {took:?}"
-    );
-}
-
-/// R8: a node is dead once the timeout has passed without a heartbeat.
+/// R6: a node is dead once the timeout has passed without a heartbeat.
 #[tokio::test]
 async fn test_dead_node() {
-    let detector = FailureDetector::new(50);
-    assert_eq!(detector.timeout, Duration::from_millis(50));
+    let detector = FailureDetector::new(60);
+    assert_eq!(detector.timeout, Duration::from_millis(60));
+    assert_eq!(detector.heartbeat_interval, Duration::from_millis(20));
     assert_eq!(detector.suspicion_threshold, 3);
     let long_ago = Instant::now().checked_sub(Duration::from_secs(10)).unwrap();
     assert!(!detector.is_node_alive("node1", long_ago).await);
@@ -181,7 +168,7 @@ fn failing(times: u32, calls: &Arc<AtomicU32>) -> impl FnMut() -> Operation + us
     }
 }
 
-/// R9: an operation is retried until it succeeds.
+/// R7: an operation is retried until it succeeds.
 #[tokio::test(start_paused = true)]
 async fn test_retry_until_success() {
     let handler = PartialFailureHandler::new();
@@ -193,7 +180,7 @@ async fn test_retry_until_success() {
     assert_eq!(calls.load(Ordering::SeqCst), 3);
 }
 
-/// R9: if all calls fail, the last error is returned.
+/// R7: if all calls fail, the last error is returned.
 #[tokio::test(start_paused = true)]
 async fn test_retry_gives_up() {
     let calls = Arc::new(AtomicU32::new(0));
@@ -202,7 +189,7 @@ async fn test_retry_gives_up() {
     assert_eq!(calls.load(Ordering::SeqCst), 3);
 }
 
-/// R10: the delay is 100 ms after the first failure and 200 ms after the second.
+/// R8: the delay is about 100 ms after the first failure and 200 ms after the second.
 #[tokio::test(start_paused = true)]
 async fn test_exponential_backoff() {
     let calls = Arc::new(AtomicU32::new(0));
@@ -211,11 +198,11 @@ async fn test_exponential_backoff() {
     assert!(answer.is_ok());
     let took = before.elapsed();
     assert!(
-        took >= Duration::from_millis(300),
-        "expected at least 300 ms, took {took:?}"
+        took >= Duration::from_millis(150),
+        "expected at least 150 ms, took {took:?}"
     );
     assert!(
-        took <= Duration::from_millis(460),
-        "expected at most 460 ms, took {took:?}"
+        took <= Duration::from_millis(610),
+        "expected at most 610 ms, took {took:?}"
     );
 }

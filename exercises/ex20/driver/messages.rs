@@ -2,9 +2,8 @@
 
 use super::{Driver, Settings};
 use ex20::{NetworkError, NetworkSimulator};
-use ex20_protocol::{CONTENT, Delivery, Preset, Tally, Timed};
-use runner::schedule::{Raced, Schedule};
-use std::sync::Arc;
+use ex20_protocol::{CONTENT, Delivery, Tally, Timed};
+use std::rc::Rc;
 use std::time::Duration;
 use tokio::time::Instant;
 
@@ -18,25 +17,14 @@ pub(super) fn configure(mut network: NetworkSimulator, settings: Settings) -> Ne
 }
 
 /// Returns the script's network, after giving it the current settings.
-pub(super) fn network(driver: &mut Driver) -> Arc<NetworkSimulator> {
-    // The fields can be set only while the network is out of its `Arc`.
-    let previous = driver.network.take().and_then(Arc::into_inner);
+fn network(driver: &mut Driver) -> Rc<NetworkSimulator> {
+    // The fields can be set only while the network is out of its `Rc`.
+    let previous = driver.network.take().and_then(Rc::into_inner);
     let network = previous.unwrap_or_else(NetworkSimulator::reliable);
 
-    let shared = Arc::new(configure(network, driver.settings));
-    driver.network = Some(Arc::clone(&shared));
+    let shared = Rc::new(configure(network, driver.settings));
+    driver.network = Some(Rc::clone(&shared));
     shared
-}
-
-/// Returns the public fields of `network`, with the rates rounded to six decimals.
-pub(super) fn preset(network: &NetworkSimulator) -> Preset {
-    let round = |rate: f64| (rate * 1e6).round() / 1e6;
-    Preset {
-        loss: round(network.packet_loss_rate),
-        partition: round(network.partition_probability),
-        min_ms: network.min_latency_ms,
-        max_ms: network.max_latency_ms,
-    }
 }
 
 pub(super) fn elapsed_ms(since: Instant) -> u64 {
@@ -54,7 +42,7 @@ pub(super) fn delivery(answer: Result<u32, NetworkError>) -> Delivery {
 }
 
 #[allow(unreachable_patterns, reason = "a submission may have more variants")]
-pub(super) fn from_error(error: NetworkError) -> Delivery {
+fn from_error(error: NetworkError) -> Delivery {
     match error {
         NetworkError::PacketLost => Delivery::PacketLost,
         NetworkError::Partitioned => Delivery::Partitioned,
@@ -62,16 +50,6 @@ pub(super) fn from_error(error: NetworkError) -> Delivery {
         NetworkError::ConnectionRefused => Delivery::ConnectionRefused,
         _ => Delivery::Other,
     }
-}
-
-pub(super) fn errors() -> Vec<Delivery> {
-    let all = [
-        NetworkError::PacketLost,
-        NetworkError::Partitioned,
-        NetworkError::Timeout,
-        NetworkError::ConnectionRefused,
-    ];
-    all.into_iter().map(from_error).collect()
 }
 
 /// Counts the outcomes of messages whose contents were 0, 1, 2 and so on.
@@ -105,28 +83,6 @@ pub(super) fn traffic(driver: &mut Driver, times: u16) -> Tally {
         }
         tally(&outcomes)
     })
-}
-
-/// Sends 32 messages through a new network. Sets bit `k` of the result if message `k` arrives.
-pub(super) fn new_network_traffic(driver: &mut Driver) -> u32 {
-    let network = configure(NetworkSimulator::reliable(), driver.settings);
-    driver.runtime.block_on(async {
-        let mut arrivals = 0;
-        for number in 0..u32::BITS {
-            if network.send_message(number).await.is_ok() {
-                arrivals |= 1 << number;
-            }
-        }
-        arrivals
-    })
-}
-
-/// Sends the messages 0 and 1 on two threads.
-pub(super) fn race(driver: &mut Driver, schedule: Schedule) -> Raced<Delivery> {
-    let network = network(driver);
-    let send_first = || network.send_message(0);
-    let send_second = || network.send_message(1);
-    driver.runtime.race(schedule, send_first, send_second).map(delivery)
 }
 
 /// Sends `times` messages, and returns the latency of each message that arrives, in milliseconds.
@@ -165,26 +121,6 @@ pub(super) fn four_together(driver: &mut Driver) -> Timed<Vec<Delivery>> {
             network.send_message(3),
         );
         timed(Vec::from([first, second, third, fourth].map(delivery)), before)
-    })
-}
-
-/// Sends `count` messages concurrently, each in a task of its own.
-pub(super) fn tasks(driver: &mut Driver, count: u16) -> Timed<Tally> {
-    let network = network(driver);
-    driver.runtime.block_on(async {
-        let before = Instant::now();
-        let mut running = Vec::new();
-        for number in 0..u32::from(count) {
-            let network = Arc::clone(&network);
-            running.push(runner::task::spawn(async move { network.send_message(number).await }));
-        }
-
-        let mut outcomes = Vec::new();
-        for task in running {
-            // A task that has panicked counts as another error.
-            outcomes.push(task.await.map_or(Delivery::Other, delivery));
-        }
-        timed(tally(&outcomes), before)
     })
 }
 

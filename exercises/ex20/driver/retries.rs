@@ -1,9 +1,9 @@
 //! Operations that are retried.
 
 use super::Driver;
-use super::messages::{self, elapsed_ms};
-use ex20::{NetworkSimulator, PartialFailureHandler};
-use ex20_protocol::{Attempt, CallTimes, Delivery, RetryLog, Tally};
+use super::messages::elapsed_ms;
+use ex20::PartialFailureHandler;
+use ex20_protocol::{Attempt, CallTimes, RetryLog};
 use std::future::Future;
 use std::pin::Pin;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -79,7 +79,8 @@ impl Operation {
 fn take_handler(driver: &mut Driver, count: u32, base_ms: u64) -> PartialFailureHandler {
     #[allow(clippy::unwrap_or_default, reason = "the API does not require `Default`")]
     let mut handler = driver.handler.take().unwrap_or_else(PartialFailureHandler::new);
-    handler.retry_count = count;
+    // Shrinking may lower the count to 0, which is unspecified.
+    handler.retry_count = count.max(1);
     handler.backoff_base_ms = base_ms;
     handler
 }
@@ -111,45 +112,4 @@ pub(super) fn retry_together(driver: &mut Driver, count: u32, base_ms: u64, atte
 
     driver.handler = Some(handler);
     vec![first_log, second_log]
-}
-
-/// Moves the script's handler to a new task, and lets the handler retry an operation there.
-pub(super) fn retry_in_a_task(driver: &mut Driver, count: u32, base_ms: u64, attempts: Vec<Attempt>) -> RetryLog {
-    let handler = take_handler(driver, count, base_ms);
-    driver.runtime.block_on(async {
-        let operation = Operation::new(attempts);
-        let retried = Arc::clone(&operation);
-        let task = runner::task::spawn(async move { handler.with_retry(move || retried.call()).await });
-
-        // There is no answer if the time is up, or if the task has panicked.
-        let joined = timeout(operation.time_limit(count), task).await;
-        operation.log(joined.ok().and_then(Result::ok))
-    })
-}
-
-/// Sends `times` numbered messages, with up to `count` attempts for each.
-pub(super) fn retry_messages(driver: &mut Driver, times: u16, count: u32) -> Tally {
-    const BASE_MS: u64 = 1;
-
-    let network = messages::network(driver);
-    let handler = take_handler(driver, count, BASE_MS);
-    driver.runtime.block_on(async {
-        let mut outcomes = Vec::new();
-        for number in 0..u32::from(times) {
-            let network = Arc::clone(&network);
-            let result = handler
-                .with_retry(move || send_once(Arc::clone(&network), number))
-                .await;
-            outcomes.push(match result {
-                Ok(content) => Delivery::Arrived(content),
-                Err(failure) => failure,
-            });
-        }
-        messages::tally(&outcomes)
-    })
-}
-
-/// Returns a call that sends `content` through `network`.
-fn send_once(network: Arc<NetworkSimulator>, content: u32) -> Call<u32, Delivery> {
-    Box::pin(async move { network.send_message(content).await.map_err(messages::from_error) })
 }

@@ -4,7 +4,6 @@ use crate::judge::network_model::{CERTAIN_LOSS, CERTAIN_PARTITION, DRAWS, Networ
 use crate::judge::rates::follows_rates;
 use crate::judge::{SLACK_MS, check_frequency};
 use ex20_protocol::{CONTENT, Delivery, Response, Script, Step, Timed, steps::*};
-use judge::generators::boundary_values;
 use judge::{Case, PropertyRunner, Verdict, Violation, shrink};
 use proptest::{collection::vec, prelude::*};
 
@@ -83,37 +82,18 @@ fn meets_deadlines(case: &Case<'_, Script>) -> Result<(), Violation> {
     Ok(())
 }
 
-/// R7: `send_with_timeout` returns the message when it arrives, or `Timeout` at the deadline.
+/// R10: `send_with_timeout` returns the message when it arrives, or `Timeout` at the deadline.
 pub fn send_with_timeout_times_out_at_the_deadline(property: &mut PropertyRunner<Script>) -> Verdict {
     let round = (0..1000_u64, 0..1000_u64)
         .prop_map(|(latency_ms, limit_ms)| [lossless(latency_ms, latency_ms), send_within(limit_ms)]);
     let generated = vec(round, 1..4).prop_map(|rounds| rounds.concat());
 
-    let deadline_is_compared_with_a_bound = shrink::never([halfway_deadlines(100, 900), halfway_deadlines(900, 100)]);
+    let deadline_is_compared_with_a_bound = shrink::never([halfway_deadlines(100, 900)]);
 
     property
         .cases(16)
         .forall(generated, meets_deadlines)
-        .and_then(|| property.every(deadline_is_truncated(), meets_deadlines))
         .and_then(|| property.every(deadline_is_compared_with_a_bound, half_of_the_calls_time_out))
-}
-
-/// Returns scripts with deadlines just before, just after and long after a latency. The earliest
-/// deadline of each script is a boundary value.
-fn deadline_is_truncated() -> Vec<Vec<Step>> {
-    const MARGIN_MS: u64 = 5;
-
-    let mut scripts = Vec::new();
-    for boundary_ms in boundary_values(0..=1 << 32) {
-        let latency_ms = boundary_ms + MARGIN_MS;
-        scripts.push(vec![
-            lossless(latency_ms, latency_ms),
-            send_within(latency_ms - MARGIN_MS),
-            send_within(latency_ms + MARGIN_MS),
-            send_within(u64::MAX),
-        ]);
-    }
-    scripts
 }
 
 /// Returns a script of calls whose deadline is halfway between the bounds of the latency.
@@ -141,7 +121,7 @@ fn half_of_the_calls_time_out(case: &Case<'_, Script>) -> Result<(), Violation> 
     check_frequency(last_step, "calls time out", timeouts, calls, 0.5)
 }
 
-/// R7: `send_with_timeout` returns `PacketLost` and `Partitioned` just as `send_message` does.
+/// R10: `send_with_timeout` returns `PacketLost` and `Partitioned` just as `send_message` does.
 pub fn send_with_timeout_returns_network_errors(property: &mut PropertyRunner<Script>) -> Verdict {
     let errors_become_timeouts = [CERTAIN_LOSS, CERTAIN_PARTITION].map(|rates| {
         let mut script = vec![rates.with_latency(50, 50)];

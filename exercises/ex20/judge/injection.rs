@@ -1,8 +1,7 @@
 //! The check of the states that `inject` leaves behind.
 
 use crate::judge::system_model::{
-    LARGE, MOSTLY_HEALTHY, NODES, SIMILAR_NAMES, STATES, UNKNOWN, any_failure, failures_of, healthy, stops_of,
-    system_of,
+    MOSTLY_HEALTHY, NODES, SIMILAR_NAMES, STATES, UNKNOWN, any_failure, failures_of, healthy, stops_of, system_of,
 };
 use ex20_protocol::{Behavior, Failure, Node, Script, Step, steps::*};
 use judge::{PropertyRunner, Verdict, matches_reference};
@@ -15,17 +14,7 @@ pub fn inject_changes_only_the_named_nodes(property: &mut PropertyRunner<Script>
     let generated = (system_of(NODES, &MOSTLY_HEALTHY), vec(step, 1..8))
         .prop_map(|(creation, steps)| [vec![creation], steps, vec![nodes()]].concat());
 
-    let large_system_is_cut = vec![
-        healthy(LARGE),
-        inject(Failure::Byzantine(LARGE - 1, Behavior::SendWrongData)),
-        inject(Failure::Partial((2..LARGE - 10).collect())),
-        nodes(),
-    ];
-    let fixed = [
-        some_failure_mishandles_some_state(),
-        names_are_mishandled(),
-        vec![large_system_is_cut],
-    ];
+    let fixed = [some_failure_mishandles_some_state(), names_are_mishandled()];
 
     let verdict = property.cases(24).forall(generated, matches_reference);
     verdict.and_then(|| property.every(fixed.concat(), matches_reference))

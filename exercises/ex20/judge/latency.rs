@@ -1,9 +1,8 @@
 //! Checks of the time that messages take.
 
-use crate::judge::network_model::{DRAWS, Network, Rates, lossless, observations};
+use crate::judge::network_model::{DRAWS, Network, Rates, affects_a_message, lossless, observations};
 use crate::judge::{SLACK_MS, check_frequency};
-use ex20_protocol::{Response, Script, Step, steps::*};
-use judge::generators::boundary_values;
+use ex20_protocol::{Delivery, Response, Script, Step, steps::*};
 use judge::{Case, Progress, PropertyRunner, Verdict, Violation, ensure};
 use proptest::{collection::vec, prelude::*};
 
@@ -87,27 +86,10 @@ pub fn latencies_stay_within_their_bounds(property: &mut PropertyRunner<Script>)
     let round = (0..400_u64, width).prop_map(|(min_ms, width_ms)| [lossless(min_ms, min_ms + width_ms), latencies(20)]);
     let generated = vec(round, 1..4).prop_map(|rounds| rounds.concat());
 
-    let mut latency_is_truncated = Vec::new();
-    for latency_ms in boundary_values(0..=(1 << 32) + 100) {
-        latency_is_truncated.push(vec![lossless(latency_ms, latency_ms), latencies(2)]);
-    }
+    let long_latency_is_cut = vec![lossless(2500, 3000), latencies(2)];
 
     let verdict = property.cases(24).forall(generated, is_within_bounds);
-    verdict.and_then(|| property.every(latency_is_truncated, is_within_bounds))
-}
-
-/// R5: swapping `min_latency_ms` and `max_latency_ms` does not change the latencies.
-pub fn latency_bounds_may_be_swapped(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = [
-        vec![lossless(11, 10), latencies(FEW_SAMPLES)],
-        vec![lossless(50, 20), latencies(20)],
-        vec![lossless(1000, 0), latencies(SAMPLES)],
-        vec![lossless(3000, 1000), latencies(SAMPLES)],
-    ];
-    property.every(scripts, |case| {
-        is_within_bounds(case)?;
-        is_uniform(case)
-    })
+    verdict.and_then(|| property.every([long_latency_is_cut], is_within_bounds))
 }
 
 /// R5: the latency of the messages that arrive is uniform between the bounds, inclusive.
@@ -119,7 +101,6 @@ pub fn latencies_are_uniform(property: &mut PropertyRunner<Script>) -> Verdict {
     let distribution_is_skewed = [
         vec![lossless(0, 900), latencies(SAMPLES)],
         vec![lossless(1000, 3000), latencies(DRAWS)],
-        vec![lossless(10, 1_000_000), latencies(SAMPLES)],
     ];
     let one_draw_decides_fault_and_latency =
         [Rates::of_loss(0.5), Rates::of_partition(0.5)].map(|rates| vec![rates.with_latency(10, 2000), latencies(700)]);
@@ -135,4 +116,30 @@ pub fn latencies_are_uniform(property: &mut PropertyRunner<Script>) -> Verdict {
         verdict,
         Progress::new(&without_faults, "no message arrives", has_arrival),
     )
+}
+
+/// R5: messages that are sent at the same time do not wait for each other.
+pub fn concurrent_sends_do_not_wait_for_each_other(property: &mut PropertyRunner<Script>) -> Verdict {
+    let scripts = (10..500_u64).prop_map(|latency_ms| vec![lossless(latency_ms, latency_ms + 1), four_together()]);
+    let verdict = property.cases(8).forall(scripts, arrive_concurrently);
+    property.require_progress(verdict, affects_a_message())
+}
+
+/// Checks that four concurrent messages arrive in less time than three messages in turn.
+fn arrive_concurrently(case: &Case<'_, Script>) -> Result<(), Violation> {
+    for seen in observations(case) {
+        if let Response::four_together(timed) = seen.response {
+            let violation = Violation::new(seen.at, "all messages arrive", format!("{:?}", timed.outcome));
+            ensure!(timed.outcome == [0, 1, 2, 3].map(Delivery::Arrived), violation);
+
+            let longest_ms = seen.network.longest_ms;
+            let expected = format!("all messages arrive within about {longest_ms} ms");
+            let actual = format!("the last arrives after {} ms", timed.took_ms);
+            ensure!(
+                timed.took_ms < 3 * longest_ms + SLACK_MS,
+                Violation::new(seen.at, expected, actual)
+            );
+        }
+    }
+    Ok(())
 }

@@ -83,7 +83,7 @@ pub fn lossless(min_ms: u64, max_ms: u64) -> Step {
     NO_FAULTS.with_latency(min_ms, max_ms)
 }
 
-/// The settings of a network, with the latency bounds in ascending order.
+/// The settings of a network.
 #[derive(Clone, Copy, Default)]
 pub struct Network {
     pub rates: Rates,
@@ -102,8 +102,8 @@ impl Network {
         } = *step
         {
             self.rates = Rates { loss, partition };
-            self.shortest_ms = min_ms.min(max_ms);
-            self.longest_ms = min_ms.max(max_ms);
+            self.shortest_ms = min_ms;
+            self.longest_ms = max_ms.max(min_ms);
         }
     }
 

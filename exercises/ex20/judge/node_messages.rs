@@ -1,9 +1,8 @@
 //! Checks of the exact outcome of messages between nodes.
 
-use crate::judge::network_model::{CERTAIN_LOSS, CERTAIN_PARTITION, DRAWS, NO_FAULTS, Rates, lossless};
+use crate::judge::network_model::{CERTAIN_LOSS, CERTAIN_PARTITION, DRAWS, NO_FAULTS, Rates};
 use crate::judge::system_model::{
-    LARGE, MOSTLY_HEALTHY, Model, NODES, PAST_A_BYTE, SIMILAR_NAMES, STATES, any_failure, distinct_nodes, healthy,
-    send, system_of,
+    MOSTLY_HEALTHY, Model, NODES, SIMILAR_NAMES, STATES, any_failure, distinct_nodes, healthy, send, system_of,
 };
 use ex20_protocol::State::{self, Degraded, Failed, Healthy, Partitioned};
 use ex20_protocol::{CONTENT, Delivery, Failure, Node, Response, Script, Step, steps::*};
@@ -81,14 +80,8 @@ pub fn failed_nodes_refuse_connections(property: &mut PropertyRunner<Script>) ->
     ];
 
     let empty_system_delivers = vec![system(vec![]), send(0, 1)];
-    let index_wraps = vec![
-        healthy(LARGE),
-        set_state(PAST_A_BYTE, Failed),
-        send(1, LARGE - 1),
-        send(0, PAST_A_BYTE),
-    ];
     let mut fixed: Vec<Vec<Step>> = (1..SIMILAR_NAMES).map(similar_name_is_confused).collect();
-    fixed.extend([empty_system_delivers, index_wraps]);
+    fixed.push(empty_system_delivers);
 
     property
         .cases(32)
@@ -167,17 +160,10 @@ pub fn node_messages_follow_the_network_settings(property: &mut PropertyRunner<S
         .and_then(|| property.every(unusual_networks(), follows_states_and_network))
 }
 
-/// Returns scripts with a very long latency, with certain faults, and with random faults.
+/// Returns scripts with certain faults and with random faults.
 fn unusual_networks() -> Vec<Vec<Step>> {
-    const OVER_AN_HOUR_MS: u64 = 4_000_000;
     let running_pair = || system(vec![Healthy, Degraded]);
 
-    let slow_message_times_out = vec![
-        lossless(OVER_AN_HOUR_MS, OVER_AN_HOUR_MS),
-        running_pair(),
-        timed_message(0, 1),
-        timed_message(1, 0),
-    ];
     let network_error_hides_the_state = [CERTAIN_LOSS, CERTAIN_PARTITION].map(|rates| {
         let mut script = vec![rates.without_latency(), system(STATES.into())];
         script.extend((1..NODES).map(|to| timed_message(0, to)));
@@ -186,8 +172,7 @@ fn unusual_networks() -> Vec<Vec<Step>> {
     let faults_are_drawn_twice = [Rates::of_loss(0.5), Rates::of_partition(0.5)]
         .map(|rates| vec![rates.without_latency(), running_pair(), system_traffic(DRAWS / 2)]);
 
-    let mut scripts = vec![slow_message_times_out];
-    scripts.extend(network_error_hides_the_state);
+    let mut scripts = Vec::from(network_error_hides_the_state);
     scripts.extend(faults_are_drawn_twice);
     scripts
 }

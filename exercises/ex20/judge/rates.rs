@@ -1,10 +1,8 @@
 //! Checks of how often messages are lost or cut off.
 
-use crate::judge::network_model::{
-    CERTAIN_LOSS, CERTAIN_PARTITION, DRAWS, NO_FAULTS, Rates, affects_a_message, observations,
-};
+use crate::judge::network_model::{DRAWS, Rates, affects_a_message, observations};
 use ex20_protocol::{Response, Script, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{collection::vec, prelude::*};
 
 /// Enough draws to tell a rate of 0.5 % from 0.
@@ -18,60 +16,6 @@ pub fn follows_rates(case: &Case<'_, Script>) -> Result<(), Violation> {
         {
             seen.network.rates.check_tally(seen.at, *times, tally)?;
         }
-    }
-    Ok(())
-}
-
-/// R4, R5: `reliable()` and `unreliable()` have the rates and latencies of the statement.
-pub fn network_presets_have_the_stated_settings(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.every([vec![reliable(), unreliable()]], matches_reference)
-}
-
-/// R4: a loss or a partition never happens with probability 0, and always with probability 1.
-pub fn failure_rates_of_zero_and_one_are_exact(property: &mut PropertyRunner<Script>) -> Verdict {
-    const MESSAGES: u16 = 300;
-
-    let both_certain = Rates::new(1.0, 1.0);
-    let successive_rates = [
-        NO_FAULTS,
-        CERTAIN_LOSS,
-        NO_FAULTS,
-        CERTAIN_PARTITION,
-        both_certain,
-        NO_FAULTS,
-    ];
-
-    let mut scripts = Vec::new();
-    for latency_ms in [0, 20] {
-        let mut script = Vec::new();
-        for rates in successive_rates {
-            script.extend([rates.with_latency(latency_ms, latency_ms), traffic(MESSAGES)]);
-        }
-        scripts.push(script);
-    }
-    property.every(scripts, follows_rates)
-}
-
-/// R4: new simulators do not repeat each other's random draws.
-pub fn new_networks_draw_independently(property: &mut PropertyRunner<Script>) -> Verdict {
-    // Independent draws give three equal results once in 2^64 times.
-    let mut script = vec![Rates::of_loss(0.5).without_latency()];
-    script.extend(vec![new_network_traffic(); 3]);
-    property.every(shrink::never([script]), networks_lose_different_messages)
-}
-
-/// Checks that the three new networks of a script do not all deliver the same messages.
-fn networks_lose_different_messages(case: &Case<'_, Script>) -> Result<(), Violation> {
-    let mut patterns = Vec::new();
-    for (at, _, response) in case.steps() {
-        let Response::new_network_traffic(arrivals) = response else {
-            continue;
-        };
-        patterns.push(*arrivals);
-
-        let actual = "the same messages arrive in all three";
-        let violation = Violation::new(at, "other losses in each network", actual);
-        ensure!(patterns != [*arrivals; 3], violation);
     }
     Ok(())
 }

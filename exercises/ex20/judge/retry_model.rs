@@ -4,10 +4,9 @@
 use crate::judge::SLACK_MS;
 use ex20_protocol::{Attempt, Response, RetryLog, Script, Step};
 use judge::{Case, Violation, ensure};
-use std::ops::RangeInclusive;
 
-/// The longest delay without jitter.
-const MAX_BACKOFF_MS: u64 = 60_000;
+/// The lowest limit at which a design may stop doubling the delay.
+const LOWEST_CAP_MS: u64 = 1000;
 
 /// One call of `with_retry`: its arguments, and what the driver observed.
 pub struct Retry<'a> {
@@ -41,11 +40,6 @@ fn retries_of<'a>(at: usize, step: &'a Step, response: &'a Response) -> Vec<Retr
         base_ms,
         attempts,
     }
-    | Step::retry_in_a_task {
-        count,
-        base_ms,
-        attempts,
-    }
     | Step::retry_together {
         count,
         base_ms,
@@ -56,7 +50,7 @@ fn retries_of<'a>(at: usize, step: &'a Step, response: &'a Response) -> Vec<Retr
     };
 
     let logs = match response {
-        Response::retry(log) | Response::retry_in_a_task(log) => std::slice::from_ref(log),
+        Response::retry(log) => std::slice::from_ref(log),
         Response::retry_together(logs) => logs,
         _ => &[],
     };
@@ -65,7 +59,7 @@ fn retries_of<'a>(at: usize, step: &'a Step, response: &'a Response) -> Vec<Retr
     for log in logs {
         retries.push(Retry {
             at,
-            count: *count,
+            count: (*count).max(1),
             base_ms: *base_ms,
             attempts,
             log,
@@ -77,7 +71,7 @@ fn retries_of<'a>(at: usize, step: &'a Step, response: &'a Response) -> Vec<Retr
 impl Retry<'_> {
     /// Returns the number of calls of the operation that `retry_count` allows.
     pub fn max_calls(&self) -> usize {
-        self.count.max(1) as usize
+        self.count as usize
     }
 
     /// Returns the index of the first call that succeeds, among the first `calls` calls.
@@ -88,7 +82,7 @@ impl Retry<'_> {
     /// Returns the delay without jitter after the call `index`, counted from 0.
     fn backoff_ms(&self, index: usize) -> u64 {
         let factor = 2_u64.saturating_pow(index as u32);
-        self.base_ms.saturating_mul(factor).min(MAX_BACKOFF_MS)
+        self.base_ms.saturating_mul(factor)
     }
 }
 
@@ -130,7 +124,7 @@ pub fn returns_the_last_result(retry: &Retry<'_>) -> Result<(), Violation> {
 }
 
 /// Checks that `with_retry` returns as soon as its last call of the operation has ended.
-pub fn returns_without_delay(retry: &Retry<'_>) -> Result<(), Violation> {
+fn returns_without_delay(retry: &Retry<'_>) -> Result<(), Violation> {
     let Some(last_end_ms) = retry.log.calls.last().and_then(|call| call.end_ms) else {
         return Ok(());
     };
@@ -174,21 +168,17 @@ pub fn delays_between_calls(retry: &Retry<'_>) -> Result<Vec<u64>, Violation> {
     Ok(delays)
 }
 
-/// Returns the longest delay that jitter may make of `backoff_ms`.
-pub fn with_most_jitter(backoff_ms: u64) -> u64 {
-    backoff_ms * 3 / 2
-}
-
-/// Checks each delay between two calls. `allowed` maps the delay without jitter to the range of
-/// delays that pass.
-pub fn check_delays(retry: &Retry<'_>, allowed: fn(u64) -> RangeInclusive<u64>) -> Result<(), Violation> {
+/// Checks each delay between two calls. Jitter may halve or double a delay.
+pub fn backs_off_exponentially(retry: &Retry<'_>) -> Result<(), Violation> {
     for (index, delay_ms) in delays_between_calls(retry)?.into_iter().enumerate() {
         let backoff_ms = retry.backoff_ms(index);
-        if !allowed(backoff_ms).contains(&delay_ms) {
-            let longest_ms = with_most_jitter(backoff_ms);
-            let expected = format!("{backoff_ms} to {longest_ms} ms after failure {}", index + 1);
-            return Err(Violation::new(retry.at, expected, format!("{delay_ms} ms")));
-        }
+        let allowed = backoff_ms.min(LOWEST_CAP_MS) / 2..=2 * backoff_ms + SLACK_MS;
+
+        let expected = format!("about {backoff_ms} ms after failure {}", index + 1);
+        ensure!(
+            allowed.contains(&delay_ms),
+            Violation::new(retry.at, expected, format!("{delay_ms} ms"))
+        );
     }
     Ok(())
 }

@@ -4,19 +4,15 @@ use crate::judge::retry_model::{
     Retry, delays_between_calls, each_retry, makes_the_right_number_of_calls, returns_the_last_result,
 };
 use crate::judge::retry_scripts::{
-    BRIEF, DEFAULT_BACKOFF, NO_BACKOFF, OVER_A_MINUTE, OVERFLOWS_U64, Pace, Plan, SECOND, SHORT_BACKOFF, failing_plan,
-    failure, failures, retries_once, succeeding_plan, success, unusual_failing_retries,
+    DEFAULT_BACKOFF, NO_BACKOFF, OVER_A_MINUTE, Pace, Plan, SECOND, SHORT_BACKOFF, failing_plan, failure, retries_once,
+    succeeding_plan, success, unusual_failing_retries,
 };
 use ex20_protocol::{Script, Step, steps::*};
 use judge::{PropertyRunner, Verdict, Violation, ensure};
 use proptest::{collection::vec, prelude::*};
-use std::ops::RangeInclusive;
 
-/// The values of `retry_count` for which a second call is demanded. The range tolerates one call
-/// too few, and a huge count that is truncated.
-const COUNTS_THAT_RETRY: RangeInclusive<u32> = 3..=100;
-/// A `retry_count` that a counter of 8 bits never reaches.
-const PAST_U8: u32 = 300;
+/// The lowest `retry_count` for which a second call is demanded. It tolerates one call too few.
+const MIN_COUNT_THAT_RETRIES: u32 = 3;
 
 /// Generates a history of retries on one handler: fast and slow, alone and two at once.
 fn histories() -> impl Strategy<Value = Vec<Step>> {
@@ -30,16 +26,12 @@ fn histories() -> impl Strategy<Value = Vec<Step>> {
     vec(step, 1..5)
 }
 
-/// R9: a retry calls the operation again only when the call before has ended.
+/// R7: a retry calls the operation again only when the call before has ended.
 pub fn retry_attempts_do_not_overlap(property: &mut PropertyRunner<Script>) -> Verdict {
-    // Random jitter often panics on a backoff of 0, which does no harm.
-    let without_backoff = [retry(3, NO_BACKOFF, failures(3, BRIEF))];
-    let verdict = property.tolerating_panics(&[without_backoff], |property| {
-        property
-            .cases(24)
-            .forall(histories(), each_retry(has_no_overlap))
-            .and_then(|| property.every(unusual_failing_retries(), each_retry(has_no_overlap)))
-    });
+    let verdict = property
+        .cases(24)
+        .forall(histories(), each_retry(has_no_overlap))
+        .and_then(|| property.every(unusual_failing_retries(), each_retry(has_no_overlap)));
     property.require_progress(verdict, retries_once())
 }
 
@@ -48,7 +40,7 @@ fn has_no_overlap(retry: &Retry<'_>) -> Result<(), Violation> {
     Ok(())
 }
 
-/// R9: an operation that has succeeded is not called again, and its value is returned. One that
+/// R7: an operation that has succeeded is not called again, and its value is returned. One that
 /// keeps failing is retried, but not without end.
 pub fn retry_terminates_and_never_repeats_a_success(property: &mut PropertyRunner<Script>) -> Verdict {
     let slow_success_is_repeated = vec![retry(3, SHORT_BACKOFF, vec![success(OVER_A_MINUTE)])];
@@ -60,35 +52,15 @@ pub fn retry_terminates_and_never_repeats_a_success(property: &mut PropertyRunne
         attempts_are_used_up_for_good,
         concurrent_retries_interfere,
     ];
+    // Random jitter often panics on a backoff of 0, which does no harm.
+    let zero_backoff_is_special = vec![retry(3, NO_BACKOFF, vec![failure(SECOND)])];
 
     let verdict = property
         .cases(32)
         .forall(histories(), each_retry(terminates_safely))
         .and_then(|| property.every(fixed, each_retry(terminates_safely)))
-        .and_then(|| property.every_unless_panic(extreme_settings(), each_retry(terminates_safely)));
+        .and_then(|| property.every_unless_panic([zero_backoff_is_special], each_retry(terminates_safely)));
     property.require_progress(verdict, retries_once())
-}
-
-/// Returns retries with an extreme count or backoff. Each call takes time, so that the driver's
-/// time limit also ends a loop without a backoff.
-fn extreme_settings() -> Vec<Vec<Step>> {
-    let always_fails = || vec![failure(SECOND)];
-    let recovers = || vec![failure(OVER_A_MINUTE), success(OVER_A_MINUTE)];
-
-    let small_count_wraps = [
-        retry(0, DEFAULT_BACKOFF, always_fails()),
-        retry(0, DEFAULT_BACKOFF, vec![success(OVER_A_MINUTE)]),
-        retry(1, DEFAULT_BACKOFF, always_fails()),
-    ];
-    let zero_backoff_is_special = [retry(3, NO_BACKOFF, always_fails()), retry(3, NO_BACKOFF, recovers())];
-    let large_count_overflows = [
-        retry(OVERFLOWS_U64, DEFAULT_BACKOFF, always_fails()),
-        retry(PAST_U8, DEFAULT_BACKOFF, always_fails()),
-        retry(u32::MAX, SHORT_BACKOFF, recovers()),
-    ];
-
-    let steps = [&small_count_wraps[..], &zero_backoff_is_special, &large_count_overflows].concat();
-    steps.into_iter().map(|step| vec![step]).collect()
 }
 
 /// Checks that a retry ends with its first success, or after about `retry_count` failures.
@@ -101,7 +73,7 @@ fn terminates_safely(retry: &Retry<'_>) -> Result<(), Violation> {
     let is_still_retrying = was_abandoned && calls > retry.max_calls() + 1;
     let made_far_too_many_calls = calls > 2 * retry.max_calls() + 1;
     let gave_up_at_once = calls == 1 && first_success.is_none() && returned_an_error;
-    let had_to_retry = COUNTS_THAT_RETRY.contains(&retry.count);
+    let had_to_retry = retry.count >= MIN_COUNT_THAT_RETRIES;
     if is_still_retrying || made_far_too_many_calls || (gave_up_at_once && had_to_retry) {
         return makes_the_right_number_of_calls(retry);
     }

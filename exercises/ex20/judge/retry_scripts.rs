@@ -17,9 +17,6 @@ pub const SECOND: u32 = 1000;
 pub const OVER_A_MINUTE: u32 = 100_000;
 const OVER_AN_HOUR: u32 = 4_000_000;
 
-/// Enough calls to overflow a delay that doubles in 64 bits.
-pub const OVERFLOWS_U64: u32 = 70;
-
 /// Returns an attempt that succeeds after `takes_ms`.
 pub fn success(takes_ms: u32) -> Attempt {
     let answer = Ok(7);
@@ -53,10 +50,6 @@ impl Plan {
 
     pub fn twice_at_once(self) -> Step {
         retry_together(self.count, self.base_ms, self.attempts)
-    }
-
-    pub fn in_a_task(self) -> Step {
-        retry_in_a_task(self.count, self.base_ms, self.attempts)
     }
 }
 
@@ -118,7 +111,7 @@ pub fn check_failing_operations(property: &mut PropertyRunner<Script>, rule: Rul
 pub fn unusual_failing_retries() -> [Vec<Step>; 3] {
     let handler_keeps_state = vec![
         retry(1, DEFAULT_BACKOFF, failures(1, INSTANT)),
-        retry(3, NO_BACKOFF, failures(3, BRIEF)),
+        retry(3, SHORT_BACKOFF, failures(3, BRIEF)),
         retry(3, DEFAULT_BACKOFF, failures(3, INSTANT)),
     ];
     let slow_calls_are_given_up = vec![retry(3, SHORT_BACKOFF, failures(3, OVER_AN_HOUR))];

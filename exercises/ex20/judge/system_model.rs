@@ -24,14 +24,10 @@ const BEHAVIORS: [Behavior; 4] = [
 pub const NODES: Node = 5;
 /// The number of nodes that generated failures name. A system of [`NODES`] nodes lacks the last.
 pub const NAMED_NODES: Node = NODES + 1;
-/// The size of a system whose nodes have all the names that are easy to confuse.
-pub const SIMILAR_NAMES: Node = 15;
+/// The size of a system in which `n1` is a prefix of other names.
+pub const SIMILAR_NAMES: Node = 12;
 /// A node that the systems of that size lack.
 pub const UNKNOWN: Node = 99;
-/// The size of a system that a byte cannot index.
-pub const LARGE: Node = 300;
-/// A node whose index a byte confuses with 1.
-pub const PAST_A_BYTE: Node = 257;
 
 /// Returns the step that creates a system of healthy nodes.
 pub fn healthy(size: Node) -> Step {
@@ -81,8 +77,6 @@ pub struct Model {
     /// The settings of the system's network.
     pub network: Network,
     pub nodes: Vec<State>,
-    /// The nodes that a Byzantine failure has named.
-    byzantine: Vec<Node>,
 }
 
 impl Model {
@@ -95,7 +89,6 @@ impl Model {
             Step::system { states } => {
                 self.nodes = states.clone();
                 self.network = self.next_network;
-                self.byzantine.clear();
             }
             _ => {}
         }
@@ -110,12 +103,10 @@ impl Model {
                 }
             }
             Failure::Byzantine(node, _) => {
-                self.byzantine.push(*node);
                 if self.state(*node) == State::Healthy {
                     self.set_state(*node, State::Degraded);
                 }
             }
-            Failure::Other => {}
         }
     }
 
@@ -129,11 +120,6 @@ impl Model {
     /// Returns a node's state. An unknown node behaves like a failed node.
     pub fn state(&self, node: Node) -> State {
         self.nodes.get(usize::from(node)).copied().unwrap_or(State::Failed)
-    }
-
-    /// Returns whether `node` is running, and no failure has named it.
-    pub fn is_unaffected(&self, node: Node) -> bool {
-        is_running(self.state(node)) && !self.byzantine.contains(&node)
     }
 
     /// Returns the errors that the states of two nodes allow for a message between them. If there
@@ -150,8 +136,4 @@ impl Model {
         }
         refusals
     }
-}
-
-pub fn is_running(state: State) -> bool {
-    matches!(state, State::Healthy | State::Degraded)
 }

@@ -9,11 +9,11 @@ use std::time::{Duration, Instant};
 /// Systems*, 1996). A longer timeout gives fewer false positives but slower detection.
 #[derive(Debug)]
 pub struct FailureDetector {
-    /// The minimum time without a heartbeat before a node is considered dead.
+    /// The time without a heartbeat before a node is considered dead.
     pub timeout: Duration,
     /// The expected time between heartbeats.
     pub heartbeat_interval: Duration,
-    /// The minimum number of missed heartbeats before a node is considered dead.
+    /// The number of heartbeats that fit into the timeout.
     pub suspicion_threshold: u32,
 }
 
@@ -29,12 +29,6 @@ impl FailureDetector {
 
     /// Returns whether `last_heartbeat` is recent enough. The same limit applies to all nodes.
     pub async fn is_node_alive(&self, _node_id: &str, last_heartbeat: Instant) -> bool {
-        last_heartbeat.elapsed() < self.patience()
-    }
-
-    /// Returns the time without a heartbeat after which a node is considered dead.
-    fn patience(&self) -> Duration {
-        let missed = self.heartbeat_interval.saturating_mul(self.suspicion_threshold);
-        self.timeout.max(missed)
+        last_heartbeat.elapsed() < self.timeout
     }
 }

@@ -8,7 +8,7 @@ use std::time::Duration;
 pub struct NetworkSimulator {
     /// The probability that a message is lost.
     pub packet_loss_rate: f64,
-    /// The minimum latency. If it exceeds the maximum, the two are swapped.
+    /// The minimum latency.
     pub min_latency_ms: u64,
     /// The maximum latency, inclusive.
     pub max_latency_ms: u64,
@@ -76,8 +76,8 @@ impl NetworkSimulator {
         if rng.r#gen::<f64>() < self.partition_probability {
             return Err(NetworkError::Partitioned);
         }
-        let least = self.min_latency_ms.min(self.max_latency_ms);
-        let most = self.min_latency_ms.max(self.max_latency_ms);
-        Ok(Duration::from_millis(rng.gen_range(least..=most)))
+        Ok(Duration::from_millis(
+            rng.gen_range(self.min_latency_ms..=self.max_latency_ms),
+        ))
     }
 }

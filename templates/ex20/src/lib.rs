@@ -39,20 +39,6 @@ pub enum NodeState {
     Partitioned,
 }
 
-impl DistributedSystem {
-    /// Applies a failure to the nodes that it names (R11).
-    pub fn inject(&mut self, failure: &FailureMode) {
-        let _ = failure;
-        todo!()
-    }
-
-    /// Sends a message from one node to another (R12).
-    pub async fn send<T>(&self, from: &str, to: &str, msg: T) -> Result<T, NetworkError> {
-        let _ = (from, to, msg);
-        todo!()
-    }
-}
-
 /// Reasons to distribute a system. Replace these empty strings.
 pub mod distribution_reasons {
     /// Handling more load.
@@ -167,9 +153,9 @@ pub enum ByzantineBehavior {
 pub struct NetworkSimulator {
     /// The fraction of messages that are lost.
     pub packet_loss_rate: f64,
-    /// One bound of the latency, usually the lower one.
+    /// The shortest latency.
     pub min_latency_ms: u64,
-    /// The other bound.
+    /// The longest latency.
     pub max_latency_ms: u64,
     /// The fraction of messages that meet a partition.
     pub partition_probability: f64,
@@ -186,15 +172,9 @@ impl NetworkSimulator {
         todo!()
     }
 
-    /// Sends a message and returns it once it has arrived (R4, R5, R6).
+    /// Sends a message and returns it once it has arrived (R4, R5).
     pub async fn send_message<T>(&self, msg: T) -> Result<T, NetworkError> {
         let _ = msg;
-        todo!()
-    }
-
-    /// Sends a message and waits at most `limit` for it (R7).
-    pub async fn send_with_timeout<T>(&self, msg: T, limit: Duration) -> Result<T, NetworkError> {
-        let _ = (msg, limit);
         todo!()
     }
 }
@@ -218,18 +198,18 @@ pub struct FailureDetector {
     pub timeout: Duration,
     /// The interval between two heartbeats of a live node.
     pub heartbeat_interval: Duration,
-    /// The number of heartbeats that must be missed.
+    /// The number of heartbeats that fit into the timeout.
     pub suspicion_threshold: u32,
 }
 
 impl FailureDetector {
-    /// Creates a detector that expects three heartbeats per `timeout_ms` (R8).
+    /// Creates a detector that expects three heartbeats per `timeout_ms` (R6).
     pub fn new(timeout_ms: u64) -> Self {
         let _ = timeout_ms;
         todo!()
     }
 
-    /// Returns whether a node last heard from at `last_heartbeat` is considered alive (R8).
+    /// Returns whether a node last heard from at `last_heartbeat` is considered alive (R6).
     pub async fn is_node_alive(&self, node_id: &str, last_heartbeat: Instant) -> bool {
         let _ = (node_id, last_heartbeat);
         todo!()
@@ -245,17 +225,41 @@ pub struct PartialFailureHandler {
 }
 
 impl PartialFailureHandler {
-    /// Creates a handler with three calls and a base delay of 100 ms (R9).
+    /// Creates a handler with three calls and a base delay of 100 ms (R7).
     pub fn new() -> Self {
         todo!()
     }
 
-    /// Calls the operation until it succeeds, with increasing delays (R9, R10).
+    /// Calls the operation until it succeeds, with increasing delays (R7, R8).
     pub async fn with_retry<F, T, E>(&self, mut f: F) -> Result<T, E>
     where
         F: FnMut() -> Pin<Box<dyn Future<Output = Result<T, E>> + Send>>,
     {
         let _ = f();
+        todo!()
+    }
+}
+
+// Optional extensions: you may leave these `todo!()`s or delete the methods.
+
+impl NetworkSimulator {
+    /// Sends a message and waits at most `limit` for it (R10).
+    pub async fn send_with_timeout<T>(&self, msg: T, limit: Duration) -> Result<T, NetworkError> {
+        let _ = (msg, limit);
+        todo!()
+    }
+}
+
+impl DistributedSystem {
+    /// Applies a failure to the nodes that it names (R11).
+    pub fn inject(&mut self, failure: &FailureMode) {
+        let _ = failure;
+        todo!()
+    }
+
+    /// Sends a message from one node to another (R12).
+    pub async fn send<T>(&self, from: &str, to: &str, msg: T) -> Result<T, NetworkError> {
+        let _ = (from, to, msg);
         todo!()
     }
 }
