@@ -14,8 +14,8 @@
 
 use std::collections::BTreeSet;
 
-use moulinette_course::Course;
 use moulinette_course::catalog::Package;
+use moulinette_course::{Course, crates};
 use moulinette_model::exercise::Requirement;
 use moulinette_model::ids::{CheckId, CheckKind, ExerciseId};
 use moulinette_model::language::unwrap_lines;
@@ -34,8 +34,8 @@ pub(crate) fn translation_path(id: &ExerciseId, language: Language) -> String {
 }
 
 /// Returns an exercise's statement as students read it, in Markdown, with its placeholders expanded
-/// and with notes on tests and lints. Without a translation into `language`, the original is used.
-/// Invalid placeholders stay as written.
+/// and with notes on crates, tests and lints. Without a translation into `language`, the original
+/// is used. Invalid placeholders stay as written.
 pub fn render(course: &Course, package: &Package, language: Language) -> String {
     let id = &package.exercise.id;
     let source = course
@@ -48,7 +48,11 @@ pub fn render(course: &Course, package: &Package, language: Language) -> String 
         // A handout's statements are rendered already.
         if course.handout().is_none() {
             lines.extend(unplaced_requirements(&source, package));
-            for note in test_notes(package).into_iter().chain(lints_note(package)) {
+
+            let mut notes = Vec::from_iter(crates_note(course, package));
+            notes.extend(test_notes(package));
+            notes.extend(lints_note(package));
+            for note in notes {
                 lines.extend([String::new(), note]);
             }
         }
@@ -104,6 +108,21 @@ fn unplaced_requirements(source: &str, package: &Package) -> Vec<String> {
         lines.push(list_item(requirement, package));
     }
     lines
+}
+
+/// Returns the sentence that lists the allowed crates and their versions, if any crate is allowed.
+fn crates_note(course: &Course, package: &Package) -> Option<String> {
+    let mut items = Vec::new();
+    for (name, versions) in crates::allowed(course, &package.exercise) {
+        let versions: Vec<String> = versions.iter().map(ToString::to_string).collect();
+        let item = format!("`{name}` {}", versions.join(" / "));
+        items.push(item.trim_end().to_owned());
+    }
+
+    if items.is_empty() {
+        return None;
+    }
+    Some(tr!("allowed-crates", crates = items.join(", ")))
 }
 
 /// Returns notes for an exercise's statement on how the graded tests differ from a plain `cargo

@@ -2,8 +2,8 @@
 
 use super::{CliError, Common, Exit, output, selection, session};
 use moulinette_authoring::statement;
+use moulinette_course::Course;
 use moulinette_course::catalog::{Catalog, Package};
-use moulinette_course::{Course, portable_manifest};
 use moulinette_model::advise;
 use moulinette_model::check::CheckInfo;
 use moulinette_model::concepts::Concepts;
@@ -162,11 +162,8 @@ fn needs_another_handout(course: &Course, catalog: &Catalog, assignment: &Assign
     lacks_exercise || catalog.lacks_tests_of(&assignment.name)
 }
 
-/// Describes the allowed crates and modules in one line.
-fn permissions(course: &Course, exercise: &Exercise) -> String {
-    let allowed_crates = portable_manifest::allowed(course, exercise);
-    let crates: Vec<&str> = allowed_crates.iter().map(String::as_str).collect();
-
+/// Describes the allowed modules in one line.
+fn permissions(exercise: &Exercise) -> String {
     let mut modules = Vec::new();
     for &(name, module) in Module::NAMED.iter() {
         if exercise.may_use(module) {
@@ -174,11 +171,7 @@ fn permissions(course: &Course, exercise: &Exercise) -> String {
         }
     }
 
-    tr!(
-        "permissions",
-        crates = join_or_none(&crates),
-        modules = join_or_none(&modules)
-    )
+    tr!("permissions", modules = join_or_none(&modules))
 }
 
 fn join_or_none(names: &[&str]) -> String {
@@ -207,13 +200,13 @@ pub(super) fn show(named: &[ExerciseId], common: &Common) -> Result<Exit, CliErr
     Ok(Exit::Done)
 }
 
-/// Returns the text that the command `show` prints for one exercise: its statement, the crates and
+/// Returns the text that the command `show` prints for one exercise: its statement, the
 /// modules that it allows, and its checks, grouped by requirement. `known` has the course's
 /// concepts, whose titles appear beside the requirements.
 fn describe(course: &Course, package: &Package, known: &Concepts) -> String {
     let statement = statement::render(course, package, locale::current());
     let mut text = format!("{}\n\n", statement.trim_end());
-    text += &format!("{}\n\n", permissions(course, &package.exercise));
+    text += &format!("{}\n\n", permissions(&package.exercise));
 
     let has_requirements = !package.exercise.requirements.is_empty();
     let heading = if has_requirements {

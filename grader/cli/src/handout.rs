@@ -99,6 +99,9 @@ pub(super) fn run(args: &HandoutArgs, common: &Common) -> Result<Exit, CliError>
     let runners = try_join_all(exercises.iter_mut().map(prebuilt::add_runner));
     session::run_interruptible(&grader, runners)?.map_err(RunError::from)?;
 
+    // A handout cannot build a crate on demand.
+    let exercises = kit::build_all_crates(&grader, &exercises)?;
+
     // For Gradescope only a zip is kept, so the handout itself goes into a temporary folder.
     let staging = if args.gradescope {
         Some(tempfile::tempdir_in(&args.dir).map_err(failed)?)

@@ -30,7 +30,14 @@ const MAX_RESULT_AGE: Duration = Duration::from_hours(30 * 24);
 #[derive(Debug, Subcommand)]
 pub enum KitAction {
     /// Build crates, judges and baselines now, so that grading compiles only submissions
-    Build(selection::Named),
+    Build {
+        /// The exercises to build.
+        #[command(flatten)]
+        named: selection::Named,
+        /// Also build the general crates, which are otherwise built on first use
+        #[arg(long)]
+        all_crates: bool,
+    },
     /// List the exercises that are built
     Status,
     /// Remove results older than 30 days, and the kits of other toolchains and other versions of
@@ -45,10 +52,14 @@ pub enum KitAction {
 pub(super) fn run(action: &KitAction, common: &Common) -> Result<Exit, CliError> {
     let course = session::course(common)?;
     let text = match action {
-        KitAction::Build(named) => {
+        KitAction::Build { named, all_crates } => {
             let catalog = selection::catalog(&course, &named.ids(), common)?;
             let no_gradings = |_: &_| 0;
             let (grader, built) = build(course, &catalog, no_gradings, common)?;
+            if *all_crates {
+                build_all_crates(&grader, &built)?;
+            }
+
             let directory = directory(&grader.env.course, &grader.env.kit).display();
             match built.len() {
                 1 => format!("the kit of 1 exercise is complete: {directory}"),
@@ -136,6 +147,15 @@ pub(super) fn build(
     });
     let built = session::run_interruptible(&grader, try_join_all(builds))??;
     Ok((grader, built))
+}
+
+/// Builds all general crates for the `exercises`, and returns contexts whose kits have the crates.
+pub(super) fn build_all_crates(
+    grader: &Grader,
+    exercises: &[Context],
+) -> Result<Vec<Context>, CliError> {
+    let builds = try_join_all(exercises.iter().map(Context::with_all_crates));
+    Ok(session::run_interruptible(grader, builds)?.map_err(RunError::from)?)
 }
 
 /// Removes from the cache the unused parts of the kit (the course's precompiled files), unused

@@ -1,6 +1,6 @@
 //! Decides which uploads need grading, and grades them on this host.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::panic::AssertUnwindSafe;
 use std::str::FromStr;
@@ -11,9 +11,11 @@ use futures_util::{FutureExt, StreamExt, stream};
 use super::class::ClassError;
 use super::{Class, CohortError, Record, Upload, storage};
 use moulinette_course::catalog::Catalog;
-use moulinette_engine::grade::{Grader, Request};
+use moulinette_engine::grade::{BuildStage, Grader, Request};
+use moulinette_engine::run::RunError;
 use moulinette_host::signals;
 use moulinette_model::run_results::RunResults;
+use moulinette_submission::load::LoadOutcome;
 
 /// The number of extra exercises that are started for each job slot. Some exercises only sleep, or
 /// wait for an identical exercise of another student, and would leave a CPU idle.
@@ -177,6 +179,36 @@ impl Class {
         }
         if stored < Completion::Final && record.completion() >= stored {
             self.store(upload, record)?;
+        }
+        Ok(())
+    }
+
+    /// Builds the general crates that `uploads` use, for hosts that have no cargo or no network.
+    pub async fn build_crates(
+        &self,
+        uploads: &[&Upload],
+        grader: &Grader,
+        catalog: &Catalog,
+    ) -> Result<(), RunError> {
+        let mut stages = BTreeMap::new();
+        for (id, package) in &catalog.packages {
+            if !package.exercise.general_crates.is_empty() {
+                stages.insert(id, BuildStage::new(grader, package));
+            }
+        }
+
+        for upload in uploads {
+            // Grading reports an upload that cannot be read.
+            let Ok(submission) = self.submission(&upload.key) else {
+                continue;
+            };
+            for (id, outcome) in submission.exercises {
+                if let LoadOutcome::Received(sources) = outcome
+                    && let Some(stage) = stages.get(&id)
+                {
+                    stage.build_crates(sources).await?;
+                }
+            }
         }
         Ok(())
     }

@@ -1,11 +1,13 @@
 //! The shared state that build and run jobs work with.
 
+use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::sync::{Arc, OnceLock};
 
-use tokio::sync::Mutex;
+use tokio::sync::{Mutex, MutexGuard};
 
-use super::kit::{ExerciseKit, JudgeBuild, Kit, KitError};
+use super::general_crates;
+use super::kit::{ExerciseKit, GeneralRequest, JudgeBuild, Kit, KitError};
 use super::rustc::{BuildError, Builder, Executable, OUT};
 use moulinette_course::Course;
 use moulinette_course::catalog::Package;
@@ -13,7 +15,11 @@ use moulinette_host::permissions;
 use moulinette_host::scheduler::{Queue, ScheduledSandbox, Scheduler, Stage};
 use moulinette_host::toolchain::Toolchain;
 use moulinette_host::workdir::{Workdir, WorkdirError};
+use moulinette_model::crates::GeneralCrate;
+use moulinette_model::ids::ExerciseId;
 use moulinette_model::progress::{Event, Observer};
+use moulinette_model::run_results::CompileError;
+use moulinette_submission::policy::Admitted;
 use sandbox::{Sandbox, Termination};
 
 /// A course and the host that it is graded on. Shared by all submissions.
@@ -89,11 +95,6 @@ impl Context {
         queue: &Queue,
         judge_build: JudgeBuild,
     ) -> Result<Self, KitError> {
-        // The kits with a judge share one target directory, and the other kits another. Waiting for
-        // these asynchronous locks keeps the builds in order, and blocks no thread.
-        static BUILDING_JUDGED: Mutex<()> = Mutex::const_new(());
-        static BUILDING_UNJUDGED: Mutex<()> = Mutex::const_new(());
-
         let mut package = package.clone();
         if package.exercise.network_optional && !env.sandbox.has_loopback() {
             package.exercise.network = sandbox::Network::None;
@@ -113,13 +114,11 @@ impl Context {
             queue.run(Stage::Kit, validate_or_build).await?
         } else {
             let exercise = package.exercise.id.clone();
-            let _building = if env.course.has_judge(&exercise) {
-                // Only kits with a judge take long enough to be worth a progress event.
+            // Only kits with a judge take long enough to be worth a progress event.
+            if env.course.has_judge(&exercise) {
                 env.observer.on(Event::KitQueued { exercise });
-                BUILDING_JUDGED.lock().await
-            } else {
-                BUILDING_UNJUDGED.lock().await
-            };
+            }
+            let _building = env.wait_for_builds(&package.exercise.id).await;
             queue.run_now(Stage::Kit, validate_or_build).await?
         };
 
@@ -131,6 +130,88 @@ impl Context {
             control: Arc::default(),
             reached_compiler_limits: Arc::default(),
         })
+    }
+
+    /// Returns the general crates that `admitted` uses. `errors` are the errors of its earlier
+    /// builds, which can reveal further uses.
+    pub fn choose_crates(
+        &self,
+        admitted: &Admitted,
+        errors: &[CompileError],
+    ) -> BTreeSet<GeneralCrate> {
+        let host = self.env.toolchain.host();
+        general_crates::choose(admitted, &self.kit.allowed, host, errors)
+    }
+
+    /// Like [`Self::with_crates`], for all the general crates of the exercise.
+    pub async fn with_all_crates(&self) -> Result<Self, KitError> {
+        let all = self.package.exercise.general_crates.iter().cloned();
+        self.with_crates(&all.collect()).await
+    }
+
+    /// Returns a copy of this context whose kit has exactly the `wanted` general crates. Builds the
+    /// crates if necessary.
+    pub async fn with_crates(&self, wanted: &BTreeSet<GeneralCrate>) -> Result<Self, KitError> {
+        // The kit of a handout has all general crates.
+        let mut kit = if wanted.iter().all(|it| self.kit.has_general(it)) {
+            ExerciseKit::clone(&self.kit)
+        } else {
+            self.find_or_build(wanted.clone()).await?
+        };
+
+        // A verdict must not depend on the crates that other submissions have needed.
+        kit.general
+            .retain(|library| wanted.iter().any(|it| library.is_build_of(it)));
+        Ok(Self {
+            kit: Arc::new(kit),
+            ..self.clone()
+        })
+    }
+
+    /// Returns a kit that has at least the `wanted` general crates.
+    async fn find_or_build(&self, wanted: BTreeSet<GeneralCrate>) -> Result<ExerciseKit, KitError> {
+        let find = {
+            let wanted = wanted.clone();
+            move |context: &Self| {
+                let kit = context.env.kit.find_general(&context.request(&wanted));
+                kit.inspect(|kit| context.env.share(kit))
+            }
+        };
+        if let Some(kit) = self.job(Stage::Kit, find).await {
+            return Ok(kit);
+        }
+
+        let names = wanted
+            .iter()
+            .map(|it| format!("`{}` {}", it.package, it.series));
+        let crates = Vec::from_iter(names).join(", ");
+        let exercise = self.package.exercise.id.clone();
+
+        let context = self.clone();
+        let build = move || {
+            let env = &context.env;
+            let request = context.request(&wanted);
+            let kit = env
+                .kit
+                .prepare_general(&request, &env.toolchain, &*env.observer);
+            kit.inspect(|kit| env.share(kit))
+        };
+        let _building = self.env.wait_for_builds(&exercise).await;
+        let built = self.queue.run_now(Stage::Kit, build).await;
+        built.map_err(|error| KitError::General {
+            exercise,
+            crates,
+            source: Box::new(error),
+        })
+    }
+
+    fn request<'a>(&'a self, wanted: &'a BTreeSet<GeneralCrate>) -> GeneralRequest<'a> {
+        GeneralRequest {
+            course: &self.env.course,
+            exercise: &self.package.exercise,
+            plain: &self.kit,
+            wanted,
+        }
     }
 
     /// Runs blocking `work` as a job of this exercise.
@@ -234,7 +315,26 @@ impl Environment {
             &self.toolchain,
             &*self.observer,
         )?;
+        self.share(&kit);
+        Ok(kit)
+    }
 
+    /// Waits for this process's earlier builds in the target directory of `exercise`.
+    async fn wait_for_builds(&self, exercise: &ExerciseId) -> MutexGuard<'static, ()> {
+        // The kits with a judge share one target directory, and the other kits another. Waiting for
+        // these asynchronous locks keeps the builds in order, and blocks no thread.
+        static BUILDING_JUDGED: Mutex<()> = Mutex::const_new(());
+        static BUILDING_UNJUDGED: Mutex<()> = Mutex::const_new(());
+
+        if self.course.has_judge(exercise) {
+            BUILDING_JUDGED.lock().await
+        } else {
+            BUILDING_UNJUDGED.lock().await
+        }
+    }
+
+    /// Lets sandboxed jobs read the libraries and the generated code of `kit`.
+    fn share(&self, kit: &ExerciseKit) {
         // The modes of cargo's output follow the umask of whoever built the kit.
         let directory = self.kit.directory();
         let top = directory.parent().unwrap_or(directory);
@@ -244,6 +344,5 @@ impl Environment {
                 tracing::debug!("cannot make the kit readable for jobs: {error}");
             }
         }
-        Ok(kit)
     }
 }

@@ -2,7 +2,8 @@
 //!
 //! For each exercise it holds the harness, the allowed crates and those of the tests. With hidden
 //! checks or budgets, it also holds the protocol crate, the runner runtime and the judge. Cargo
-//! builds it; after that, grading needs neither cargo nor the network.
+//! builds it; after that, grading needs neither cargo nor the network, unless a submission is the
+//! first to use a general crate (`kit/general.rs`).
 //!
 //! All kits of one toolchain share a directory and cargo's targets, so third-party crates are
 //! compiled once. Within it, names are content digests: `<kit>` covers the two runtimes and the
@@ -17,11 +18,14 @@
 //!     ex00-<ex>-<kit>.judge/   the judge program
 //!     ex00-<ex>-<kit>.json     the `ExerciseKit`, written last to mark the build complete
 //!     ex00-<ex>-<kit>.tests    the list of tests, if the course's `tests.lock` is out of date
+//!     ex00-<ex>-<kit>.general/ the workspace with the general crates
+//!     ex00-<ex>-<kit>.sets/    replacements of `.lib/` that have general crates
 //!     target/                  cargo's target directory for the exercises with a judge
 //!     target-unjudged/         the same for the other exercises
 //!     baselines/               see `compile::prebuilt` and `grade::reference`
 //! ```
 
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use fs_err as fs;
@@ -44,6 +48,7 @@ mod dependencies;
 mod error;
 mod files;
 mod first_error;
+mod general;
 mod judge_build;
 mod locks;
 mod package_graph;
@@ -59,6 +64,7 @@ pub use cargo_verdict::CargoVerdict;
 pub(crate) use error::file_error;
 pub use error::{KitError, ManifestError};
 pub use files::{ExerciseKit, Judged, Library};
+pub(crate) use general::GeneralRequest;
 pub use judge_build::JudgeBuild;
 
 /// The name of the cargo profile with which kits are built. The profile optimises lightly, apart
@@ -230,7 +236,8 @@ impl Kit {
         if has_judge {
             workspace::write_runtime(&runtime, course)?;
         }
-        workspace::write_exercise(&folder, &runtime_name, course, exercise)?;
+        let no_general_crates = BTreeSet::new();
+        workspace::write_exercise(&folder, &runtime_name, course, exercise, &no_general_crates)?;
 
         let mut kit = ExerciseKit::default();
         if needs_cargo(course, exercise) {
@@ -244,7 +251,9 @@ impl Kit {
                 workspace: &folder,
                 target: &self.target(course, id).directory,
                 libraries: &libraries,
-                judges: &folder.with_extension("judge"),
+                product: cargo_build::Product::PlainKit {
+                    judges: &folder.with_extension("judge"),
+                },
                 generated: exercise.generated.then(|| folder.with_extension("out")),
                 course,
                 exercise: id,
@@ -260,17 +269,7 @@ impl Kit {
             });
         }
 
-        // Every kit has the harness and `child_limits`. The latter is an object file that is linked
-        // into a submission's programs, so that they report when they reach the memory or process
-        // limit. Record the digests of both files, so that damage can be detected later.
-        fs::create_dir_all(&libraries)?;
-        kit.harness = harness::compile(toolchain, &libraries)?;
-        let child_limits = crate::child_limits::compile(toolchain, &libraries)?;
-        for file in [kit.harness.clone(), child_limits] {
-            let digest = cache::digest(&file).map_err(file_error("read", &file))?;
-            kit.digests.insert(file, digest);
-        }
-        kit.dependencies = libraries;
+        add_harness(&mut kit, &libraries, toolchain)?;
         Ok(kit)
     }
 
@@ -292,6 +291,27 @@ impl Kit {
     fn stamp(&self, course: &Course, exercise: &ExerciseId) -> PathBuf {
         self.folder(course, exercise).with_extension("json")
     }
+}
+
+/// Compiles the harness and `child_limits` into `libraries`, the folder of the libraries of `kit`.
+///
+/// `child_limits` is an object file that is linked into a submission's programs, so that they report
+/// when they reach the memory or process limit.
+fn add_harness(
+    kit: &mut ExerciseKit,
+    libraries: &Path,
+    toolchain: &Toolchain,
+) -> Result<(), KitError> {
+    fs::create_dir_all(libraries)?;
+    kit.dependencies = libraries.to_owned();
+    kit.harness = harness::compile(toolchain, libraries)?;
+    let child_limits = crate::child_limits::compile(toolchain, libraries)?;
+
+    for file in [kit.harness.clone(), child_limits] {
+        let digest = cache::digest(&file).map_err(file_error("read", &file))?;
+        kit.digests.insert(file, digest);
+    }
+    Ok(())
 }
 
 /// Returns whether the judge of `kit` is at least as optimised as `judge_build`, and no file differs

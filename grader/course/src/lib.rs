@@ -31,6 +31,7 @@ pub mod cases;
 pub mod catalog;
 pub mod checks;
 pub mod config;
+pub mod crates;
 mod defaults;
 pub mod diagnostic;
 pub mod discovery;

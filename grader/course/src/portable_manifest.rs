@@ -1,15 +1,14 @@
 //! Rewrites the manifests of starters and path crates, so that they build outside the course.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use toml::Value;
 
 use super::Course;
 use super::file_path::join;
 use super::listing::TargetKind;
-use super::manifest::{self, DeclaredTarget, DependencyKind, Manifest, TargetList};
+use super::manifest::{self, DeclaredTarget, Manifest, TargetList};
 use super::suite::Suite;
-use moulinette_model::exercise::Exercise;
 use moulinette_model::ids::ExerciseId;
 
 /// The manifest of a crate of the course, rewritten so that the crate can be moved out of the
@@ -252,22 +251,6 @@ fn is_cut_out(test: DeclaredTarget<'_>, suite: &Suite) -> bool {
 /// Returns the files in which cargo looks for the integration test `name`.
 fn default_test_paths(name: &str) -> [String; 2] {
     [format!("tests/{name}.rs"), format!("tests/{name}/main.rs")]
-}
-
-/// Returns the names of the crates that a submission may use on every platform: the `crates` of
-/// exercise.toml, and the dependencies of the starter and of the reference. A handout has no
-/// reference.
-pub fn allowed(course: &Course, exercise: &Exercise) -> BTreeSet<String> {
-    let mut names = BTreeSet::from_iter(exercise.crates.iter().cloned());
-    for part in ["templates", "reference"] {
-        let manifest = course.manifest_in(&format!("{part}/{}", exercise.id));
-        for dependency in manifest.dependencies_of(DependencyKind::Normal) {
-            if dependency.platform().is_none() {
-                names.insert(dependency.name.to_owned());
-            }
-        }
-    }
-    names
 }
 
 /// Fails if students must not get the path crate in `folder`, as source or compiled.

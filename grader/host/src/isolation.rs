@@ -46,7 +46,8 @@ pub fn may_signal_itself(sandbox: &dyn Sandbox, exercise: &Exercise) -> bool {
     /// Crates with which safe code can send a signal.
     const SIGNALLING: [&str; 4] = ["nix", "rustix", "signal-hook", "sysinfo"];
 
-    let mut crates = exercise.crates.iter();
+    let general = exercise.general_crates.iter().map(|it| &it.package);
+    let mut crates = exercise.crates.iter().chain(general);
     let has_crate = crates.any(|name| SIGNALLING.contains(&name.replace('_', "-").as_str()));
     let can_call_kill = has_crate || exercise.may_use(Module::Unsafe);
     let can_run_kill = exercise.starts_programs() || !has(sandbox, "seccomp");

@@ -9,6 +9,7 @@ use serde::{Deserialize, Serialize};
 
 use super::cargo_config::CargoConfig;
 use super::comparison::CaseSettings;
+use super::crates::GeneralCrate;
 use super::ids::{CheckId, ExerciseId};
 use super::language::{Language, Text, unwrap_lines};
 use super::limits::Limits;
@@ -36,6 +37,13 @@ pub struct Exercise {
     /// of the reference and of the starter.
     #[serde(default)]
     pub crates: Vec<String>,
+    /// The general crates of the course that this exercise does not offer, by the name of their
+    /// package. `"*"` excludes all. The exercise's own crates stay, each in its one version.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub excluded_crates: Vec<String>,
+    /// The general crates of the course, without the excluded crates.
+    #[serde(skip)]
+    pub general_crates: Vec<GeneralCrate>,
     /// Whether the exercise's processes may talk to each other over loopback.
     #[serde(default)]
     pub network: Network,

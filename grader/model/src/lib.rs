@@ -15,6 +15,7 @@ pub mod command_line;
 pub mod comment;
 pub mod comparison;
 pub mod concepts;
+pub mod crates;
 pub mod dates;
 pub mod exact;
 pub mod exercise;

@@ -71,6 +71,10 @@ pub struct CompileError {
     /// The compiler's message with its excerpt of the source. The text is limited in length, and
     /// has no control characters.
     pub rendered: String,
+    /// Set if the error says that the manifest asks for a version of a crate that is incompatible
+    /// with every offered version. Holds the name of the Cargo package, with `_` in place of `-`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub incompatible_crate: Option<String>,
 }
 
 /// The text that replaces the message of a secret test, because the message could quote the test's

@@ -293,6 +293,7 @@ mod tests {
                 code: String::new(),
                 message: "m".to_owned(),
                 rendered: String::new(),
+                incompatible_crate: None,
             };
             assert_eq!(compile_error(&error)[1..].concat(), expected);
         }

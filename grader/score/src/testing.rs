@@ -104,6 +104,8 @@ pub fn subject(id: &str, criteria: Vec<Criterion>) -> Subject {
         optimised: false,
         cases: Default::default(),
         allows: Vec::new(),
+        excluded_crates: Vec::new(),
+        general_crates: Vec::new(),
         allowed_lints: Vec::new(),
         limits: ProcessLimits::default(),
         cargo: Default::default(),

@@ -234,6 +234,7 @@ fn report_invalid(text: &str, error: &toml::de::Error) -> CompileError {
         code: String::new(),
         message: format!("{FILE} is invalid: {reason}"),
         rendered: String::new(),
+        incompatible_crate: None,
     }
 }
 

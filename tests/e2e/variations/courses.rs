@@ -20,6 +20,7 @@ mod crates;
 mod disk;
 mod doctests;
 mod drafts;
+mod general_crates;
 mod handouts;
 mod integration;
 mod interface;

@@ -10,7 +10,7 @@ use moulinette_compile::units;
 use moulinette_course::catalog::Package;
 use moulinette_course::portable_manifest::PortableManifest;
 use moulinette_course::published_starters;
-use moulinette_course::{Course, lints, translation};
+use moulinette_course::{Course, crates, lints, translation};
 use moulinette_model::language::Language;
 use moulinette_model::lint::Tool;
 
@@ -30,6 +30,9 @@ pub(super) fn write_shared(out: &mut Writer<'_>, course: &Course) -> Result<(), 
     out.write_course_file("Cargo.lock", lockfile)?;
     for path in ["Cargo.toml", "rubrics/course.toml", "rubrics/concepts.toml"] {
         write_without_comments(out, course, path)?;
+    }
+    if course.bytes(crates::GENERAL_MANIFEST).is_some() {
+        write_without_comments(out, course, crates::GENERAL_MANIFEST)?;
     }
 
     // `replay --write-test` copies the modules that drivers use.

@@ -126,6 +126,9 @@ impl EngineArgs {
             return grade_here(class, uploads, grader, catalog, common);
         }
 
+        let crates = class.build_crates(uploads, grader, &needed);
+        session::run_interruptible(grader, crates)??;
+
         let progress = Progress::start(uploads.len(), common);
         let slurm = Slurm {
             command: self

@@ -69,6 +69,7 @@ fn compile_error(error: &Message, directory: &Path) -> CompileError {
         code: error.code.clone(),
         message: without_directory(&error.text, directory),
         rendered: trim(&error.rendered, directory),
+        incompatible_crate: None,
     }
 }
 

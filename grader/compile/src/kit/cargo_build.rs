@@ -41,9 +41,7 @@ pub(super) struct Build<'a> {
     pub(super) target: &'a Path,
     /// The folder that receives the libraries which submissions are compiled with.
     pub(super) libraries: &'a Path,
-    /// The folder that the judge is copied to. The judge cannot stay in cargo's target directory,
-    /// where all versions of the judge have the same path.
-    pub(super) judges: &'a Path,
+    pub(super) product: Product<'a>,
     /// The folder that receives the output of the reference's build script, if the exercise has
     /// generated code.
     pub(super) generated: Option<PathBuf>,
@@ -55,6 +53,19 @@ pub(super) struct Build<'a> {
     pub(super) exercise: &'a ExerciseId,
     pub(super) config: &'a CargoConfig,
     pub(super) toolchain: &'a Toolchain,
+}
+
+/// What a build produces besides the exercise's own libraries.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Product<'a> {
+    /// The judge, if the exercise has a judge.
+    PlainKit {
+        /// The folder that the judge is copied to. The judge cannot stay in cargo's target
+        /// directory, where all versions of the judge have the same path.
+        judges: &'a Path,
+    },
+    /// The wanted general crates, and no program.
+    GeneralCrates,
 }
 
 /// The result of a successful build.
@@ -110,11 +121,12 @@ impl Build<'_> {
     fn always_optimised<'m>(&self, metadata: &'m Metadata) -> BTreeSet<&'m PackageId> {
         let id = self.exercise;
 
-        // `ID-allowed` and `ID-dev` have no code. They depend on the crates that submissions and
-        // tests may use.
+        // `ID-allowed`, `ID-dev` and `ID-offered` have no code. They depend on the crates that
+        // submissions and tests may use.
         let student_packages = [
             format!("{id}-allowed"),
             format!("{id}-dev"),
+            format!("{id}-offered"),
             judge_build::protocol_package(id),
         ];
 
@@ -198,7 +210,7 @@ impl Build<'_> {
     /// the workspace contains the reference.
     fn build_command(&self, metadata: &Metadata) -> Command {
         let mut command = self.cargo();
-        command.args(["build", "--profile", PROFILE, "--lib", "--bins"]);
+        command.args(["build", "--profile", PROFILE, "--lib"]);
         command.arg("--message-format=json");
 
         // The Cargo packages `ID-allowed` and `ID-dev` have no code. They depend on the crates that
@@ -212,6 +224,14 @@ impl Build<'_> {
             command.args(judge_build::proptest_args(metadata));
         } else if let Some(reference) = self.reference(metadata) {
             command.args(["-p", &reference.repr]);
+        }
+
+        if self.product == Product::GeneralCrates {
+            // Without `--bins`, the judge and `ID-offered` only take part in resolving features.
+            command.args(["-p", &format!("{id}-offered")]);
+            command.args(["-p", &format!("{id}-wanted")]);
+        } else {
+            command.arg("--bins");
         }
 
         // In a quick build of the judge, only the packages whose speed can change a verdict stay

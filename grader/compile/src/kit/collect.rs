@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 use cargo_metadata::{Metadata, NodeDep, PackageId};
 use fs_err as fs;
 
-use super::cargo_build::{Artifacts, Build, Output};
+use super::cargo_build::{Artifacts, Build, Output, Product};
 use super::package_graph::{dependencies, with_dependencies};
 use super::{ExerciseKit, Judged, KitError, Library, file_error, judge_build};
 use crate::artifact;
@@ -38,6 +38,12 @@ pub(super) fn exercise_kit(build: &Build<'_>, output: &Output) -> Result<Exercis
     );
     let dev = dependencies(&output.metadata, collector.package(&format!("{id}-dev"))?);
 
+    let mut general: &[NodeDep] = &[];
+    if build.product == Product::GeneralCrates {
+        let wanted = collector.package(&format!("{id}-wanted"))?;
+        general = dependencies(&output.metadata, wanted);
+    }
+
     // An exercise with a judge also has a protocol crate, which defines the steps of hidden checks.
     let mut protocol = None;
     if build.has_judge {
@@ -45,7 +51,11 @@ pub(super) fn exercise_kit(build: &Build<'_>, output: &Output) -> Result<Exercis
     }
 
     // Link these libraries and all their dependencies to where a submission's compiler reads them.
-    let direct = allowed.iter().chain(dev).map(|dependency| &dependency.pkg);
+    let direct = allowed
+        .iter()
+        .chain(dev)
+        .chain(general)
+        .map(|dependency| &dependency.pkg);
     let readable = with_dependencies(&output.metadata, direct.chain(protocol).collect());
     let mut files = collector.link_libraries(&readable)?;
 
@@ -56,10 +66,12 @@ pub(super) fn exercise_kit(build: &Build<'_>, output: &Output) -> Result<Exercis
         ..ExerciseKit::default()
     };
 
-    // `judged` copies the judge program, and returns its path with the protocol and runner crates.
     if let Some(protocol) = protocol {
-        let judged = collector.judged(protocol)?;
-        files.push(judged.judge.clone());
+        let mut judged = collector.judged(protocol)?;
+        if let Product::PlainKit { judges } = build.product {
+            judged.judge = collector.copy_judge(judges)?;
+            files.push(judged.judge.clone());
+        }
         kit.judged = Some(judged);
     }
 
@@ -76,6 +88,7 @@ pub(super) fn exercise_kit(build: &Build<'_>, output: &Output) -> Result<Exercis
     }
     kit.allowed = collector.libraries(allowed)?;
     kit.dev = collector.libraries(dev)?;
+    kit.general = collector.libraries(general)?;
     Ok(kit)
 }
 
@@ -135,27 +148,24 @@ impl<'a> Collector<'a> {
         Ok(files)
     }
 
-    /// Copies the judge into the kit. Returns the copy's path, with the two libraries that every
-    /// runner links: the exercise's `protocol` crate and the crate `runner`.
+    /// Returns the two libraries that every runner links: the exercise's `protocol` crate and the
+    /// crate `runner`. The path of the judge is left empty.
     fn judged(&self, protocol: &PackageId) -> Result<Judged, KitError> {
         let protocol_name = format!("{}_protocol", self.build.exercise.crate_name());
         Ok(Judged {
-            judge: self.copy_judge()?,
+            judge: PathBuf::new(),
             protocol: self.library(&protocol_name, protocol)?,
             runner: self.library("runner", self.package("moulinette-runner")?)?,
         })
     }
 
-    /// Copies the judge to its destination, and returns the path of the copy.
-    fn copy_judge(&self) -> Result<PathBuf, KitError> {
+    /// Copies the judge to the folder `judges`, and returns the path of the copy.
+    fn copy_judge(&self, judges: &Path) -> Result<PathBuf, KitError> {
         let Some(built) = &self.artifacts.judge else {
             return Err(self.not_built("judge"));
         };
-        fs::create_dir_all(self.build.judges)?;
-        let kept = self
-            .build
-            .judges
-            .join(built.file_name().unwrap_or_default());
+        fs::create_dir_all(judges)?;
+        let kept = judges.join(built.file_name().unwrap_or_default());
 
         // Replace the file by renaming, because graders may be running an older or damaged copy.
         let staged = kept.with_extension("new");

@@ -5,9 +5,11 @@
 use toml::Table;
 
 use moulinette_course::Course;
+use moulinette_course::crates::GENERAL_FOLDER;
 use moulinette_course::file_path::join;
 use moulinette_course::manifest::{Dependency, DependencyKind, Manifest, table_at};
 use moulinette_course::portable_manifest::PortableManifest;
+use moulinette_model::crates::GeneralCrate;
 use moulinette_model::exercise::Exercise;
 use moulinette_submission::sources::words;
 
@@ -43,6 +45,23 @@ pub(super) fn allowed(course: &Course, exercise: &Exercise) -> Manifest {
         }
     }
     allowed
+}
+
+/// Returns a manifest that depends on these general `crates` of the course.
+pub(super) fn general<'c>(
+    course: &Course,
+    crates: impl IntoIterator<Item = &'c GeneralCrate>,
+) -> Manifest {
+    let keys: Vec<&str> = crates.into_iter().map(|it| it.key.as_str()).collect();
+    let all = course.manifest_in(GENERAL_FOLDER);
+
+    let mut manifest = Manifest::default();
+    for dependency in all.dependencies_of(DependencyKind::Normal) {
+        if keys.contains(&dependency.name) {
+            add(&mut manifest, &dependency, GENERAL_FOLDER);
+        }
+    }
+    manifest
 }
 
 /// Returns a manifest whose `[dependencies]` are the dev-dependencies of the reference and of the

@@ -7,6 +7,7 @@ use crate::harness::HarnessError;
 use crate::instrumentation::ToolchainTestError;
 use moulinette_course::handout::Damaged;
 use moulinette_model::advise;
+use moulinette_model::crates::GeneralCrate;
 use moulinette_model::ids::ExerciseId;
 
 /// A failure to provide a kit. Such a failure is never the submission's fault.
@@ -58,6 +59,25 @@ pub enum KitError {
         /// The end of cargo's output.
         log: String,
     },
+    /// General crates are needed, and could not be built.
+    #[error(
+        "cannot build the general crates {crates} for {exercise}: {source}\nto build them in advance, run `{build}` with cargo, a network and write access to the cache",
+        build = advise!("kit build {} --all-crates", exercise)
+    )]
+    General {
+        /// The exercise being built.
+        exercise: ExerciseId,
+        /// The names and versions of the crates.
+        crates: String,
+        /// The cause.
+        source: Box<Self>,
+    },
+    /// Cargo chose a version of a general crate that is incompatible with the offered version.
+    #[error(
+        "cargo did not choose version {} of `{}`; write one version, and no range, in `general-crates/Cargo.toml`",
+        .0.series, .0.package
+    )]
+    OtherVersion(GeneralCrate),
     /// Cargo succeeded but did not report an expected artifact.
     #[error(
         "cargo built the kit of {exercise} but named no library for `{library}`; run `{clean}` and try again",

@@ -7,6 +7,8 @@ use serde::{Deserialize, Serialize};
 
 use super::JudgeBuild;
 use moulinette_host::cache;
+use moulinette_model::crates::{GeneralCrate, Series};
+use moulinette_submission::student_manifest::ActiveDependency;
 
 /// The compiled files of one exercise. Paths are absolute.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -19,10 +21,13 @@ pub struct ExerciseKit {
     pub judge_build: JudgeBuild,
     /// The library of the [`harness`](crate::harness).
     pub harness: PathBuf,
-    /// The crates that a submission may use.
+    /// The exercise's own crates, which a submission and the checks may use.
     pub allowed: Vec<Library>,
     /// The crates that only tests may use.
     pub dev: Vec<Library>,
+    /// The general crates that a submission may use if its manifest lists them.
+    #[serde(default)]
+    pub general: Vec<Library>,
     /// The directory where rustc finds transitive dependencies.
     pub dependencies: PathBuf,
     /// The folder with the output of the reference's build script, if the exercise has generated
@@ -86,7 +91,31 @@ pub struct Library {
     pub(crate) disabled_features: Vec<String>,
 }
 
+impl Library {
+    /// Returns whether this library is a build of `general`.
+    pub(crate) fn is_build_of(&self, general: &GeneralCrate) -> bool {
+        general.is_version_of(&self.package) && general.series == Series::of(&self.version)
+    }
+
+    /// Returns the features that `dependency` asks for and this build lacks, `default` included.
+    pub(crate) fn missing_features<'d>(&self, dependency: &ActiveDependency<'d>) -> Vec<&'d str> {
+        let mut features = Vec::from_iter(dependency.features.iter().copied());
+        let detail = dependency.entry.detail();
+        if detail.is_none_or(|detail| detail.default_features) {
+            features.push("default");
+        }
+
+        features.retain(|feature| self.disabled_features.iter().any(|name| name == feature));
+        features
+    }
+}
+
 impl ExerciseKit {
+    /// Returns whether the kit has a build of `general`.
+    pub(crate) fn has_general(&self, general: &GeneralCrate) -> bool {
+        self.general.iter().any(|it| it.is_build_of(general))
+    }
+
     /// Returns the path of the judge program. The path is empty if the exercise has no judge.
     pub fn judge(&self) -> &Path {
         match &self.judged {
@@ -105,7 +134,12 @@ impl ExerciseKit {
     #[must_use]
     pub fn map_paths(mut self, map: impl Fn(&Path) -> PathBuf) -> Self {
         let mut paths = vec![&mut self.harness, &mut self.dependencies];
-        for library in self.allowed.iter_mut().chain(&mut self.dev) {
+        for library in self
+            .allowed
+            .iter_mut()
+            .chain(&mut self.dev)
+            .chain(&mut self.general)
+        {
             paths.push(&mut library.path);
         }
         if let Some(judged) = &mut self.judged {

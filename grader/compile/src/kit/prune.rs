@@ -67,7 +67,7 @@ impl Kit {
         let mut crates = BTreeSet::new();
         for (name, _) in entries(&self.directory) {
             if let Some(id) = exercise_of(&name) {
-                for suffix in ["", "_protocol", "_judge", "_allowed", "_dev"] {
+                for suffix in ["", "_protocol", "_judge", "_allowed", "_dev", "_wanted"] {
                     crates.insert(id.crate_name() + suffix);
                 }
             }

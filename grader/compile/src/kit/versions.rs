@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 
-use moulinette_course::Course;
+use moulinette_course::{Course, crates};
 
 #[derive(Default, Deserialize)]
 struct Lockfile {
@@ -67,7 +67,9 @@ pub(super) fn describe(course: &Course) -> String {
     let mut dependencies = workspace_table("dependencies");
     dependencies.retain(|name, _| direct.contains(name));
 
-    format!("{package}{lints}{dependencies}{third_party:?}")
+    let general = course.manifest_in(crates::GENERAL_FOLDER).into_table();
+
+    format!("{package}{lints}{dependencies}{general}{third_party:?}")
 }
 
 /// Returns the names of the crates that a kit may build directly: the runner and the judge, each
@@ -88,6 +90,10 @@ fn root_crates(course: &Course, locked: &[Locked]) -> Vec<String> {
         let allowed: Allowed = parse(course, &format!("exercises/{id}/exercise.toml"));
         roots.extend(allowed.crates);
     }
+
+    // The catalog reports an invalid manifest.
+    let general = crates::general(course).unwrap_or_default();
+    roots.extend(general.into_iter().map(|general| general.package));
     roots
 }
 
@@ -135,6 +141,8 @@ mod tests {
             "\"serde_derive\"",
             "\"openraft\"",
             "test-util",
+            "\"hex\"",
+            "small_rng",
         ] {
             assert!(versions.contains(used), "{used}: {versions}");
         }

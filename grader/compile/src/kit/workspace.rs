@@ -3,6 +3,7 @@
 //! A *kit* holds everything that is compiled ahead of grading, such as the crates that submissions
 //! may use and the judges, which run the hidden checks.
 
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use fs_err as fs;
@@ -14,6 +15,7 @@ use moulinette_course::catalog::Package;
 use moulinette_course::manifest::{self, Manifest, table_at};
 use moulinette_course::{Course, cargo_config};
 use moulinette_host::cache;
+use moulinette_model::crates::GeneralCrate;
 use moulinette_model::exercise::Exercise;
 use moulinette_model::ids::ExerciseId;
 
@@ -41,16 +43,23 @@ pub(super) fn write_runtime(root: &Path, course: &Course) -> Result<(), KitError
 /// submissions may use, and `dev` on the crates of the tests. The judge and the reference are
 /// members too if cargo must build them. `runtime` names the folder, next to `root`, that has the
 /// runner and judge crates.
+///
+/// If general crates are `wanted`, the library `wanted` depends on these crates, and the program
+/// `offered` on all the general crates of the exercise.
 pub(super) fn write_exercise(
     root: &Path,
     runtime: &str,
     course: &Course,
     exercise: &Exercise,
+    wanted: &BTreeSet<GeneralCrate>,
 ) -> Result<(), KitError> {
     let id = &exercise.id;
     let checks = format!("exercises/{id}");
     let reference = format!("reference/{id}");
     let mut members = vec!["allowed", "dev"];
+    if !wanted.is_empty() {
+        members.extend(["offered", "wanted"]);
+    }
     if course.has_judge(id) {
         members.push(&checks);
     }
@@ -71,8 +80,16 @@ pub(super) fn write_exercise(
 
     let allowed = dependencies::allowed(course, exercise);
     let dev = dependencies::for_tests(course, exercise);
-    write_empty_package(&root.join("allowed"), format!("{id}-allowed"), allowed)?;
-    write_empty_package(&root.join("dev"), format!("{id}-dev"), dev)
+    write_empty_package(root, id, "allowed", "lib.rs", allowed)?;
+    write_empty_package(root, id, "dev", "lib.rs", dev)?;
+
+    if !wanted.is_empty() {
+        let offered = dependencies::general(course, &exercise.general_crates);
+        let wanted = dependencies::general(course, wanted);
+        write_empty_package(root, id, "offered", "main.rs", offered)?;
+        write_empty_package(root, id, "wanted", "lib.rs", wanted)?;
+    }
+    Ok(())
 }
 
 /// Moves the protocol of exercise `id` into a Cargo package of its own, in the workspace at `root`.
@@ -97,18 +114,22 @@ fn separate_protocol(root: &Path, course: &Course, id: &ExerciseId) -> Result<()
     overwrite_manifest(&root.join(protocol), separate.protocol)
 }
 
-/// Writes into `folder` a Cargo package called `name` that has no code. `manifest` holds the
-/// package's dependencies, and has no `[package]` table yet.
+/// Writes the Cargo package `ID-MEMBER`, whose `root_file` is empty, into the workspace at `root`.
+/// `manifest` holds the package's dependencies, and has no `[package]` table yet.
 fn write_empty_package(
-    folder: &Path,
-    name: String,
+    root: &Path,
+    id: &ExerciseId,
+    member: &str,
+    root_file: &str,
     mut manifest: Manifest,
 ) -> Result<(), KitError> {
+    let folder = root.join(member);
+    let name = format!("{id}-{member}");
     *manifest.section("package") = toml::toml! { name = name edition = "2024" };
 
     let text = manifest.into_table().to_string();
     write(&folder.join(manifest::FILE), text.as_bytes())?;
-    write(&folder.join("src/lib.rs"), b"")
+    write(&folder.join("src").join(root_file), b"")
 }
 
 /// Writes into `root` a Cargo workspace in which `cargo test` can run on the reference of the

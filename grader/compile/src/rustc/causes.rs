@@ -1,14 +1,17 @@
 //! Explains why a crate that builds with cargo has failed to build in the grader.
 //!
 //! A *cause* is a difference from cargo, such as a build script that is not run. A cause is
-//! reported before a compiler error only if the error is about it. Another version of a crate can
-//! cause errors that never name the crate, so that difference is always mentioned, after the first
-//! error.
+//! reported before a compiler error only if the error is about it. An incompatible version of a
+//! crate can cause errors that never name the crate, so that difference is always mentioned, after
+//! the first error.
+
+use std::collections::BTreeSet;
 
 use super::manifest_settings::find_prebuilt;
 use crate::diagnostics::Message;
-use crate::kit::Library;
+use crate::kit::{ExerciseKit, Library};
 use moulinette_course::manifest::BUILD_SCRIPT;
+use moulinette_model::crates::Series;
 use moulinette_model::run_results::CompileError;
 use moulinette_model::text::plain;
 use moulinette_submission::policy::Admitted;
@@ -26,14 +29,14 @@ const UNRESOLVED: [&str; 3] = ["E0432", "E0433", "E0463"];
 /// script that is not run. Each cause has the form of an error, and is inserted once, before the
 /// first error that it explains.
 ///
-/// `shown` are the first errors among the compiler's `messages`, in the same order. `allowed` are
+/// `shown` are the first errors among the compiler's `messages`, in the same order. `kit` has
 /// the prebuilt crates that the submission may use, and the target `triple` selects its
 /// platform-specific dependencies.
 pub(super) fn insert(
     shown: Vec<CompileError>,
     messages: &[Message],
     admitted: &Admitted,
-    allowed: &[Library],
+    kit: &ExerciseKit,
     triple: &str,
 ) -> Vec<CompileError> {
     let course_cfgs = &admitted.exercise().cargo.cfg;
@@ -45,7 +48,7 @@ pub(super) fn insert(
         if let Some(error) = errors.next() {
             let found = skipped_file(admitted, error)
                 .or_else(|| build_script(admitted, error))
-                .or_else(|| mismatched_dependency(admitted, &dependencies, allowed, error))
+                .or_else(|| mismatched_dependency(admitted, &dependencies, kit, error))
                 .or_else(|| missing_workspace(admitted, error));
             if let Some(cause) = found
                 && !explained.contains(&cause)
@@ -59,34 +62,47 @@ pub(super) fn insert(
     for dependency in &dependencies {
         let line = admitted.manifest().line(&dependency.keys);
         let is_reported = |error: &CompileError| error.file == FILE && error.line == line;
+        let mut code = admitted
+            .sources()
+            .files
+            .values()
+            .flat_map(|text| words(text));
         if !explained.iter().any(is_reported)
-            && let Some(message) = other_version(dependency, allowed, admitted.sources())
+            && let Some(cause) = incompatible_version(admitted, dependency, kit)
+            && code.any(|word| word == &*dependency.name)
         {
-            explained.insert(explained.len().min(1), cause(FILE, line, &message));
+            explained.insert(explained.len().min(1), cause);
         }
     }
     explained
 }
 
-/// Names both versions of a `dependency` that the code in `sources` uses, if the requested version
-/// is not that of the prebuilt crate among `allowed`.
-fn other_version(
+/// Returns an explanation if the version that `dependency` asks for is incompatible with every
+/// version that the exercise offers.
+fn incompatible_version(
+    admitted: &Admitted,
     dependency: &ActiveDependency<'_>,
-    allowed: &[Library],
-    sources: &Sources,
-) -> Option<String> {
-    let version = &find_prebuilt(dependency, allowed)?.version;
+    kit: &ExerciseKit,
+) -> Option<CompileError> {
+    let package = &dependency.package;
+    let version = &find_prebuilt(dependency, kit)?.version;
     let wanted = dependency.entry.try_req().ok()?;
 
-    let mut code = sources.files.values().flat_map(|text| words(text));
-    if wanted.matches(version) || !code.any(|word| word == &*dependency.name) {
+    // The kit lacks the general crates that the code does not use.
+    let mut general = admitted.exercise().general_crates.iter();
+    let is_offered = general.any(|it| it.is_version_of(package) && it.series.is_compatible(wanted));
+    if is_offered || Series::of(version).is_compatible(wanted) {
         return None;
     }
 
-    let package = &dependency.package;
-    Some(format!(
+    let message = format!(
         "`{package}` {wanted} is requested, but the grader has {version}; if cargo builds your code, write the version \"={version}\" and adapt the code"
-    ))
+    );
+    let line = admitted.manifest().line(&dependency.keys);
+    Some(CompileError {
+        incompatible_crate: Some(plain(package, MAX_MESSAGE)),
+        ..cause(FILE, line, &message)
+    })
 }
 
 /// Returns an error that tells the student to set an edition: the manifest names none, although the
@@ -135,19 +151,22 @@ fn build_script(admitted: &Admitted, error: &Message) -> Option<CompileError> {
 }
 
 /// Returns an explanation if `error` is about one of the submission's `dependencies` that is not
-/// among the prebuilt `allowed` crates, or that differs from the prebuilt crate.
+/// among the crates of `kit`, or that differs from the prebuilt crate.
 fn mismatched_dependency(
     admitted: &Admitted,
     dependencies: &[ActiveDependency<'_>],
-    allowed: &[Library],
+    kit: &ExerciseKit,
     error: &Message,
 ) -> Option<CompileError> {
     dependencies.iter().find_map(|dependency| {
-        let message = match find_prebuilt(dependency, allowed) {
+        let message = match find_prebuilt(dependency, kit) {
             None if is_unresolved(error, &dependency.name) => {
-                describe_unavailable(&dependency.package, allowed)
+                describe_unavailable(&dependency.package, admitted, kit)
             }
             Some(library) if concerns(error, &dependency.name, library, admitted.sources()) => {
+                if let Some(cause) = incompatible_version(admitted, dependency, kit) {
+                    return Some(cause);
+                }
                 mismatch(dependency, library)?
             }
             _ => return None,
@@ -215,22 +234,16 @@ fn cause(file: &str, line: u32, message: &str) -> CompileError {
         code: String::new(),
         message: plain(message, MAX_MESSAGE),
         rendered: String::new(),
+        incompatible_crate: None,
     }
 }
 
 /// Describes how a `dependency` in the student's manifest differs from the grader's prebuilt
-/// `library` in version, source or features, and what to write instead. Returns `None` if there is
+/// `library` in source or features, and what to write instead. Returns `None` if there is
 /// no such difference.
 fn mismatch(dependency: &ActiveDependency<'_>, library: &Library) -> Option<String> {
     let ActiveDependency { package, entry, .. } = dependency;
     let version = &library.version;
-    if let Ok(wanted) = entry.try_req()
-        && !wanted.matches(version)
-    {
-        return Some(format!(
-            "`{package}` {wanted} is requested, but the grader has {version}; write the version \"={version}\" and adapt the code"
-        ));
-    }
 
     // The dependency is a table that names another source, such as `git` or `path`.
     let has_own_source = entry.detail().is_some() && !entry.is_crates_io();
@@ -246,9 +259,13 @@ fn mismatch(dependency: &ActiveDependency<'_>, library: &Library) -> Option<Stri
     ))
 }
 
-fn describe_unavailable(package: &str, allowed: &[Library]) -> String {
-    let mut names = vec!["std"];
-    names.extend(allowed.iter().map(|library| library.name.as_str()));
+fn describe_unavailable(package: &str, admitted: &Admitted, kit: &ExerciseKit) -> String {
+    let own = kit.allowed.iter().map(|library| library.name.clone());
+    let general = admitted.exercise().general_crates.iter();
+    let general = general.map(|general| general.package.replace('-', "_"));
+
+    let mut names = vec!["std".to_owned()];
+    names.extend(BTreeSet::from_iter(own.chain(general)));
     format!(
         "`{package}` is not available in this exercise; remove it and use only: {}",
         names.join(", ")
@@ -258,20 +275,9 @@ fn describe_unavailable(package: &str, allowed: &[Library]) -> String {
 /// Returns the end of a message about the features that `dependency` asks for and `library` lacks:
 /// their names, and what to write instead. Returns `None` if no feature is missing.
 fn missing_features(dependency: &ActiveDependency<'_>, library: &Library) -> Option<String> {
-    let is_disabled = |feature: &str| library.disabled_features.iter().any(|name| name == feature);
-
-    let requested = dependency.features.iter().copied();
-    let missing: Vec<_> = requested.filter(|feature| is_disabled(feature)).collect();
-    if !missing.is_empty() {
-        return Some(format!("the features {missing:?}; remove them"));
+    match library.missing_features(dependency).as_slice() {
+        [] => None,
+        ["default"] => Some("its default features; write `default-features = false`".to_owned()),
+        [named @ .., "default"] | named => Some(format!("the features {named:?}; remove them")),
     }
-
-    let wants_defaults = dependency
-        .entry
-        .detail()
-        .is_none_or(|detail| detail.default_features);
-    if wants_defaults && is_disabled("default") {
-        return Some("its default features; write `default-features = false`".to_owned());
-    }
-    None
 }

@@ -258,7 +258,7 @@ impl Builder<'_> {
             reasons.insert(0, causes::unset_edition(admitted, self.course_edition()));
         } else {
             let host = self.toolchain.host();
-            reasons = causes::insert(reasons, &messages, admitted, &self.kit.allowed, host);
+            reasons = causes::insert(reasons, &messages, admitted, self.kit, host);
         }
         Ok(Err(Compiled::Rejected(reasons)))
     }

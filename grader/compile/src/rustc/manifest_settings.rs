@@ -5,7 +5,8 @@ use std::path::Path;
 use sandbox::Job;
 
 use super::{Builder, Crates, extern_flag};
-use crate::kit::Library;
+use crate::kit::{ExerciseKit, Library};
+use moulinette_model::crates::Series;
 use moulinette_submission::student_manifest::{self, ActiveDependency, StudentManifest};
 
 /// The crates of the toolchain, which a submission's library must not replace.
@@ -82,7 +83,13 @@ impl Builder<'_> {
         let default_name = || self.suite.package.replace('-', "_");
         let name = manifest.library_name().unwrap_or_else(default_name);
 
-        let mut prebuilt = self.kit.allowed.iter().chain(&self.kit.dev);
+        let imported = self.importable_libraries(manifest);
+        let mut prebuilt = self
+            .kit
+            .allowed
+            .iter()
+            .chain(&self.kit.dev)
+            .chain(&imported);
         let is_taken =
             STANDARD_CRATES.contains(&&*name) || prebuilt.any(|library| library.name == name);
         (!is_taken).then_some(name)
@@ -90,7 +97,7 @@ impl Builder<'_> {
 
     /// Returns the prebuilt crates that a submission with this `manifest` can import, under the
     /// names that the manifest gives them.
-    fn importable_libraries(&self, manifest: &StudentManifest) -> Vec<Library> {
+    pub(super) fn importable_libraries(&self, manifest: &StudentManifest) -> Vec<Library> {
         let allowed = &self.kit.allowed;
         let mut libraries = Vec::new();
 
@@ -102,9 +109,9 @@ impl Builder<'_> {
             }
         }
 
-        // Add the allowed crates that the manifest lists, each under the name that it has there.
+        // Add the crates that the manifest lists, each under the name that it has there.
         for dependency in manifest.dependencies(self.toolchain.host(), &self.suite.cargo.cfg) {
-            if let Some(library) = find_prebuilt(&dependency, allowed) {
+            if let Some(library) = find_prebuilt(&dependency, self.kit) {
                 libraries.push(Library {
                     name: dependency.name,
                     ..library.clone()
@@ -144,20 +151,37 @@ pub(super) fn add_program_variables(job: &mut Job, name: &str) {
     job.env.push(("CARGO_BIN_NAME".into(), name.into()));
 }
 
-/// Returns the prebuilt crate among `allowed` that a `dependency` of the submission asks for. Both
+/// Returns the prebuilt crate of `kit` that a `dependency` of the submission asks for. Both
 /// the course and the submission may have renamed the crate, so a crate matches by the name of its
 /// Cargo package or by its import name.
 pub(super) fn find_prebuilt<'l>(
     dependency: &ActiveDependency<'_>,
-    allowed: &'l [Library],
+    kit: &'l ExerciseKit,
 ) -> Option<&'l Library> {
-    // A match of the package ranks first. The name decides between two versions of one package.
-    let resemblance = |library: &Library| {
-        let is_same_package = [&library.package, &library.name].contains(&&dependency.package);
-        (is_same_package, library.name == dependency.name)
-    };
-    let closest = allowed.iter().max_by_key(|library| resemblance(library))?;
-    (resemblance(closest) != (false, false)).then_some(closest)
+    let is_same_package =
+        |library: &Library| [&library.package, &library.name].contains(&&dependency.package);
+    let has_same_name = |library: &Library| library.name == dependency.name;
+
+    let own = kit
+        .allowed
+        .iter()
+        .filter(|it| is_same_package(it) || has_same_name(it));
+    let general = kit
+        .general
+        .iter()
+        .filter(|it| it.package == dependency.package);
+
+    // The version is unknown if it is inherited from a missing workspace. Of equal candidates the
+    // last wins, which is the exercise's own.
+    let requirement = dependency.entry.try_req().ok();
+    general.chain(own).max_by_key(|library| {
+        let version_rank = requirement.map(|it| Series::of(&library.version).rank(it));
+        (
+            is_same_package(library),
+            version_rank,
+            has_same_name(library),
+        )
+    })
 }
 
 /// Returns whether `cargo test` would compile the submission with debug assertions, according to

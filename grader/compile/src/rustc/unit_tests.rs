@@ -186,8 +186,15 @@ impl Builder<'_> {
         let own_crates = if is_library { &no_own_crates } else { crates };
         self.add_manifest_settings(&mut job, admitted.manifest(), own_crates);
 
-        // Link the prebuilt dev-dependencies, and nothing more from the submission.
-        self.link_crates(&mut job, &no_own_crates, &[&self.kit.dev]);
+        // Link the prebuilt dev-dependencies, and nothing more from the submission. A name can
+        // stand for only one version of a crate.
+        let imported = self.importable_libraries(admitted.manifest());
+        let mut dev = self.kit.dev.clone();
+        dev.retain(|library| {
+            let mut namesakes = imported.iter().filter(|it| it.name == library.name);
+            !namesakes.any(|it| it.package == library.package)
+        });
+        self.link_crates(&mut job, &no_own_crates, &[&dev]);
 
         warn_of_unsafe_code(&mut job, admitted.exercise());
         job.args.push("--cap-lints=allow".into());

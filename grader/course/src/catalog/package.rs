@@ -7,6 +7,7 @@ use super::Invalid;
 use super::inputs::{required_text, to_diagnostics, workspace_crates};
 use super::key::{lint_key, package_key, subset_key};
 use crate::assignment_part::Parts;
+use crate::crates::general_for;
 use crate::diagnostic::Diagnostic;
 use crate::exercise_key::exercise_key;
 use crate::listing::Listing;
@@ -344,6 +345,7 @@ fn read_settings(
             .map_err(|problem| to_diagnostics(course, vec![problem]))?;
     }
 
+    exercise.general_crates = general_for(course, &exercise).map_err(|problem| vec![problem])?;
     exercise.starter = read_starter(course, id);
     Ok(exercise)
 }

@@ -86,7 +86,9 @@ impl<'a> BuildStage<'a> {
     /// without generating code.
     pub async fn lint(&self, sources: Sources) -> Result<Built<Vec<Finding>>, RunError> {
         match self.admit(sources).await {
-            Ok(admitted) => Ok(programs::lint(self.context().await?, admitted).await?),
+            Ok(admitted) => {
+                Ok(programs::lint(&self.context_for(&admitted).await?, admitted).await?)
+            }
             Err(refused) => Ok(Err(refused)),
         }
     }
@@ -95,7 +97,9 @@ impl<'a> BuildStage<'a> {
     /// reports only the first few. Sources that the policy refuses have no errors.
     pub async fn locate_errors(&self, sources: Sources) -> Result<Vec<(String, u32)>, RunError> {
         match self.admit(sources).await {
-            Ok(admitted) => Ok(programs::locate_errors(self.context().await?, admitted).await?),
+            Ok(admitted) => {
+                Ok(programs::locate_errors(&self.context_for(&admitted).await?, admitted).await?)
+            }
             Err(_) => Ok(Vec::new()),
         }
     }
@@ -127,7 +131,29 @@ impl<'a> BuildStage<'a> {
         admitted: Admitted,
         mode: BuildMode<'_>,
     ) -> Result<Built<Build>, RunError> {
-        let context = self.context().await?;
+        let plain = self.context().await?;
+        let mut crates = plain.choose_crates(&admitted, &[]);
+        loop {
+            let context = plain.with_crates(&crates).await?;
+            let built = Self::compile_in(&context, admitted.clone(), mode).await?;
+            let Err(RunResults::BuildFailed { errors, .. }) = &built else {
+                return Ok(built);
+            };
+
+            // The errors may show that a macro uses a further general crate.
+            let needed = plain.choose_crates(&admitted, errors);
+            if needed.is_subset(&crates) {
+                return Ok(built);
+            }
+            crates.extend(needed);
+        }
+    }
+
+    async fn compile_in(
+        context: &Context,
+        admitted: Admitted,
+        mode: BuildMode<'_>,
+    ) -> Result<Built<Build>, RunError> {
         let built = match mode {
             BuildMode::Clean(scope) => programs::compile(context, admitted, scope).await?,
             BuildMode::Debug(scope) => {
@@ -152,6 +178,21 @@ impl<'a> BuildStage<'a> {
             Ok(context)
         };
         self.context.get_or_try_init(prepare).await
+    }
+
+    /// Like [`Self::context`], with the general crates that the code of `admitted` names.
+    async fn context_for(&self, admitted: &Admitted) -> Result<Context, RunError> {
+        let plain = self.context().await?;
+        let crates = plain.choose_crates(admitted, &[]);
+        Ok(plain.with_crates(&crates).await?)
+    }
+
+    /// Builds the general crates that `sources` name, even if this host cannot run the exercise.
+    pub async fn build_crates(&self, sources: Sources) -> Result<(), RunError> {
+        if let Admission::Admitted(admitted) = policy::scan(sources, &self.package.exercise) {
+            self.context_for(&admitted).await?;
+        }
+        Ok(())
     }
 
     /// Returns the limits that have ended a compiler call of this stage so far.

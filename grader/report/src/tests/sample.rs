@@ -146,6 +146,8 @@ fn exercise(exercise: &str, title: &str) -> Exercise {
         optimised: false,
         cases: Default::default(),
         allows: Vec::new(),
+        excluded_crates: Vec::new(),
+        general_crates: Vec::new(),
         allowed_lints: Vec::new(),
         limits: ProcessLimits::default(),
         cargo: Default::default(),
@@ -366,6 +368,7 @@ fn build_failed() -> RunResults {
         code: "E0308".to_owned(),
         message: "mismatched types".to_owned(),
         rendered,
+        incompatible_crate: None,
     };
     RunResults::BuildFailed {
         errors: vec![error(7, rendered), error(9, String::new())],

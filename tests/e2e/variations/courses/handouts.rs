@@ -123,7 +123,7 @@ fn a_repository_builds_with_path_crates_data_and_repeated_names() {
     );
     let shown = student(&example, "show lists").expect(0).stdout;
     assert!(
-        shown.contains("Allowed crates: support.") && shown.contains("Checks\n  spec/doubles"),
+        shown.contains("Allowed crates: `support`.") && shown.contains("Checks\n  spec/doubles"),
         "{shown}"
     );
 

@@ -1,0 +1,182 @@
+//! Chooses the general crates that a submission is compiled with.
+//!
+//! A general crate is chosen if the manifest lists the crate, the code uses the crate, and none of
+//! the exercise's own crates serves as well. Most submissions therefore need only the plain kit.
+
+use std::collections::BTreeSet;
+
+use semver::VersionReq;
+
+use crate::kit::Library;
+use moulinette_model::crates::{GeneralCrate, Series};
+use moulinette_model::run_results::CompileError;
+use moulinette_submission::policy::Admitted;
+use moulinette_submission::sources::words;
+use moulinette_submission::student_manifest::ActiveDependency;
+use moulinette_submission::tokens::{Tokens, with_lexer};
+
+/// The folders whose code is usually no part of a library or a program.
+const OTHER_TARGETS: [&str; 3] = ["benches/", "examples/", "tests/"];
+
+/// Returns the general crates that `admitted` needs besides the exercise's `own` crates, on the
+/// target `triple`.
+///
+/// A macro can hide the use of a crate, as in `#[serde(with = "hex")]`. A crate therefore also
+/// counts as used if the `errors` of an earlier build quote its name.
+pub(crate) fn choose(
+    admitted: &Admitted,
+    own: &[Library],
+    triple: &str,
+    errors: &[CompileError],
+) -> BTreeSet<GeneralCrate> {
+    let exercise = admitted.exercise();
+
+    let mut listed = Vec::new();
+    for dependency in admitted
+        .manifest()
+        .dependencies(triple, &exercise.cargo.cfg)
+    {
+        if let Some(general) = find(&dependency, &exercise.general_crates, own) {
+            listed.push((dependency.name, general));
+        }
+    }
+    if listed.is_empty() {
+        return BTreeSet::new();
+    }
+
+    let mut used = with_lexer(|| {
+        let mut names = BTreeSet::new();
+        for (path, text) in &admitted.sources().files {
+            if !OTHER_TARGETS.iter().any(|folder| path.starts_with(folder)) {
+                names.extend(possible_crate_names(text));
+            }
+        }
+        names
+    });
+    for error in errors.iter().filter(|error| !error.rendered.is_empty()) {
+        let quoted = error.message.split('`').skip(1).step_by(2);
+        used.extend(quoted.flat_map(words).map(str::to_owned));
+    }
+
+    listed.retain(|(name, _)| used.contains(name));
+    listed.into_iter().map(|(_, it)| it.clone()).collect()
+}
+
+/// Returns the crate among `offered` that serves `dependency` best, unless one of the exercise's
+/// `own` crates serves as well.
+fn find<'g>(
+    dependency: &ActiveDependency<'_>,
+    offered: &'g [GeneralCrate],
+    own: &[Library],
+) -> Option<&'g GeneralCrate> {
+    // The version is unknown if it is inherited from a workspace that was not uploaded.
+    let requirement = dependency.entry.try_req().ok();
+    let rank = |series: Series| series.rank(requirement.unwrap_or(&VersionReq::STAR));
+
+    let package = &dependency.package;
+    let versions = offered.iter().filter(|it| it.is_version_of(package));
+    let best = versions.max_by_key(|general| rank(general.series))?;
+
+    let serves_as_well = |library: &Library| {
+        let series = Series::of(&library.version);
+        if library.has_own_source || requirement.is_none() {
+            true
+        } else if series == best.series {
+            library.missing_features(dependency).is_empty()
+        } else {
+            rank(series) > rank(best.series)
+        }
+    };
+    let mut own_versions = own.iter().filter(|library| library.package == *package);
+    (!own_versions.any(serves_as_well)).then_some(best)
+}
+
+/// Returns the words of the code `text` that stand before `::`, or in an import.
+fn possible_crate_names(text: &str) -> BTreeSet<String> {
+    let tokens = Tokens::read(text);
+
+    let mut names = BTreeSet::new();
+    let mut is_in_import = false;
+    for at in 0..tokens.len() {
+        match tokens.word(at) {
+            Some("use" | "extern") => is_in_import = true,
+            Some(word) if is_in_import || tokens.separator(at + 1) => {
+                names.insert(word.to_owned());
+            }
+            None if tokens.punct(at, ';') => is_in_import = false,
+            _ => {}
+        }
+    }
+    names
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use moulinette_course::crates;
+    use moulinette_course::testing::built_in_course;
+    use moulinette_model::exercise::Exercise;
+    use moulinette_submission::sources::Sources;
+
+    /// Returns the keys of the crates chosen in an exercise whose own crate is rand 0.8.
+    fn chosen(dependency: &str, code: &str) -> String {
+        let settings = "id = 'lab'\ntitle = 'Lab'\nsummary = 'Lab'\nentry = 'src/lib.rs'";
+        let mut exercise: Exercise = toml::from_str(settings).unwrap();
+        exercise.general_crates = crates::general(&built_in_course()).unwrap();
+
+        let own = Library {
+            name: "rand".to_owned(),
+            package: "rand".to_owned(),
+            has_own_source: false,
+            path: "librand.rlib".into(),
+            version: "0.8.8".parse().unwrap(),
+            disabled_features: vec!["small_rng".to_owned()],
+        };
+        let sources = Sources {
+            files: [("src/lib.rs".to_owned(), code.to_owned())].into(),
+            manifest: Some(format!(
+                "package.name = 'lab'\n[dependencies]\n{dependency}"
+            )),
+            ..Sources::default()
+        };
+        let admitted = crate::reference::admit(&exercise, sources).unwrap();
+
+        let crates = choose(&admitted, &[own], "x86_64-unknown-linux-gnu", &[]);
+        crates.into_iter().map(|general| general.key).collect()
+    }
+
+    #[test]
+    fn the_manifest_chooses_the_version() {
+        for (dependency, expected) in [
+            ("", ""),
+            ("rand = '0.8.99'", ""),
+            ("rand = '0.7'", ""),
+            ("rand.workspace = true", ""),
+            (
+                "rand = { version = '0.8', features = ['small_rng'] }",
+                "rand-8",
+            ),
+            ("rand = '0.9'", "rand-9"),
+            ("rand = '0.10.99'", "rand"),
+            ("rand = '7'", "rand"),
+            (
+                "rand = { package = 'tokio-util', version = '0.7' }",
+                "tokio-util",
+            ),
+        ] {
+            assert_eq!(chosen(dependency, "use rand::*;"), expected, "{dependency}");
+        }
+    }
+
+    #[test]
+    fn only_a_crate_that_the_code_uses_is_chosen() {
+        for (code, expected) in [
+            ("fn f() { log::info!(\"\") }", "log"),
+            ("use {log as l, std::fmt};", "log"),
+            ("#[macro_use] extern crate log;", "log"),
+            ("use std::fmt; fn f(log: u8) {} // use log::info;", ""),
+        ] {
+            assert_eq!(chosen("log = '0.4'", code), expected, "{code}");
+        }
+    }
+}

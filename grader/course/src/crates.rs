@@ -1,0 +1,165 @@
+//! Reads which crates a submission may use: the exercise's own crates, and the course's general
+//! crates.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::Course;
+use crate::config::suggest;
+use crate::diagnostic::Diagnostic;
+use crate::manifest::CargoManifest;
+use crate::manifest::types::Dependency;
+use moulinette_model::crates::{GeneralCrate, Series};
+use moulinette_model::exercise::Exercise;
+
+/// The folder of the Cargo package whose dependencies are the general crates.
+pub const GENERAL_FOLDER: &str = "general-crates";
+
+/// The manifest in [`GENERAL_FOLDER`].
+pub const GENERAL_MANIFEST: &str = "general-crates/Cargo.toml";
+
+/// The entry of `excluded_crates` that stands for all general crates.
+const ALL: &str = "*";
+
+/// Returns the general crates of `course`.
+///
+/// # Errors
+///
+/// Fails if their manifest is invalid, or if a crate is not a version from crates.io.
+pub fn general(course: &Course) -> Result<Vec<GeneralCrate>, Diagnostic> {
+    let invalid =
+        |message, remedy| Diagnostic::about(course.label(GENERAL_MANIFEST), message, remedy);
+
+    let text = course.text(GENERAL_MANIFEST).unwrap_or_default();
+    let manifest = CargoManifest::parse(&text)
+        .map_err(|error| invalid(error.message().to_owned(), "correct the manifest"))?;
+
+    let mut crates = Vec::new();
+    for (key, entry) in &manifest.dependencies {
+        let is_plain = entry.is_crates_io() && !entry.optional();
+        let Some(series) = series(entry).filter(|_| is_plain) else {
+            let message = format!("`{key}` is not a plain dependency on a version from crates.io");
+            let remedy = "write a version such as \"0.8\", without `path`, `git` or `optional`";
+            return Err(invalid(message, remedy));
+        };
+
+        crates.push(GeneralCrate {
+            key: key.clone(),
+            package: entry.package().unwrap_or(key).to_owned(),
+            series,
+        });
+    }
+    Ok(crates)
+}
+
+/// Returns the general crates that `exercise` does not exclude. Fails if an excluded name is not a
+/// general crate.
+pub(crate) fn general_for(
+    course: &Course,
+    exercise: &Exercise,
+) -> Result<Vec<GeneralCrate>, Diagnostic> {
+    let all = general(course)?;
+
+    let mut offered = all.clone();
+    for name in &exercise.excluded_crates {
+        if name == ALL {
+            offered.clear();
+        } else if all.iter().any(|general| general.is_version_of(name)) {
+            offered.retain(|general| !general.is_version_of(name));
+        } else {
+            let packages = all.iter().map(|general| &general.package);
+            return Err(Diagnostic::about(
+                course.label(&format!("exercises/{}/exercise.toml", exercise.id)),
+                format!("`{name}` of `excluded_crates` is not a package in `{GENERAL_MANIFEST}`"),
+                &suggest(name, packages, "remove the name"),
+            ));
+        }
+    }
+    Ok(offered)
+}
+
+/// Returns the Cargo packages that a submission may use on every platform, with their versions. A
+/// crate from a path may have no version.
+pub fn allowed(course: &Course, exercise: &Exercise) -> BTreeMap<String, BTreeSet<Series>> {
+    let read = |path: &str| CargoManifest::parse(&course.text(path)?).ok();
+    let root = read("Cargo.toml");
+    let workspace = root.as_ref().and_then(|root| root.workspace.as_ref());
+
+    // As in the kit, the reference overrides the setting `crates`, which overrides the starter.
+    let dependencies_in = |part: &str| {
+        let mut manifest = read(&format!("{part}/{}/Cargo.toml", exercise.id))?;
+        manifest.inherit(root.as_ref());
+        Some(manifest.dependencies.clone())
+    };
+    let mut own = dependencies_in("templates").unwrap_or_default();
+    for name in &exercise.crates {
+        if let Some(entry) = workspace.and_then(|it| it.dependencies.get(name)) {
+            own.insert(name.clone(), entry.clone());
+        }
+    }
+    own.extend(dependencies_in("reference").unwrap_or_default());
+
+    let mut allowed: BTreeMap<String, BTreeSet<Series>> = BTreeMap::new();
+    for (key, entry) in &own {
+        let package = entry.package().unwrap_or(key).to_owned();
+        allowed.entry(package).or_default().extend(series(entry));
+    }
+    for general in &exercise.general_crates {
+        let package = general.package.clone();
+        allowed.entry(package).or_default().insert(general.series);
+    }
+    allowed
+}
+
+fn series(entry: &Dependency) -> Option<Series> {
+    Series::lowest(entry.try_req().ok()?)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::catalog::Package;
+    use crate::testing::built_in_course;
+
+    fn first_exercise(course: &Course) -> Exercise {
+        let id = "ex00".parse().unwrap();
+        Package::unlisted(course, &id).unwrap().exercise
+    }
+
+    #[test]
+    fn the_first_exercise_allows_only_the_crates_of_its_text() {
+        let course = built_in_course();
+        let names = Vec::from_iter(allowed(&course, &first_exercise(&course)).into_keys());
+
+        assert_eq!(names, ["serde", "serde_json", "thiserror"]);
+    }
+
+    #[test]
+    fn an_exclusion_names_a_package_and_removes_all_its_versions() {
+        let course = built_in_course();
+        let mut exercise = first_exercise(&course);
+
+        exercise.excluded_crates = vec!["rand".to_owned()];
+        let offered = general_for(&course, &exercise).unwrap();
+        assert!(offered.iter().all(|it| it.package != "rand"));
+        assert!(offered.iter().any(|it| it.package == "tokio"));
+
+        exercise.excluded_crates = vec!["tokyo".to_owned()];
+        let problem = general_for(&course, &exercise).unwrap_err();
+        assert!(problem.remedy.contains("`tokio`"), "{problem:?}");
+    }
+
+    #[test]
+    fn a_general_crate_needs_a_version_from_the_registry() {
+        let mut course = built_in_course();
+        for entry in [
+            "'*'",
+            "{ path = 'a', version = '1' }",
+            "{ workspace = true }",
+        ] {
+            let manifest = format!("dependencies.a = {entry}");
+            course.insert(GENERAL_MANIFEST.to_owned(), manifest);
+
+            assert!(general(&course).unwrap_err().message.contains("`a`"));
+        }
+    }
+}
