@@ -35,8 +35,9 @@ pub fn general(course: &Course) -> Result<Vec<GeneralCrate>, Diagnostic> {
 
     let mut crates = Vec::new();
     for (key, entry) in &manifest.dependencies {
-        let is_plain = entry.is_crates_io() && !entry.optional();
-        let Some(series) = series(entry).filter(|_| is_plain) else {
+        // `is_crates_io` panics on an inherited dependency, which has no series.
+        let is_plain = || entry.is_crates_io() && !entry.optional();
+        let Some(series) = series(entry).filter(|_| is_plain()) else {
             let message = format!("`{key}` is not a plain dependency on a version from crates.io");
             let remedy = "write a version such as \"0.8\", without `path`, `git` or `optional`";
             return Err(invalid(message, remedy));

@@ -55,7 +55,7 @@ fn only_used_crates_are_built_and_a_failure_gives_no_mark() {
 
     assert_full_marks(without_cargo("pub fn base64() {}"));
     assert_contains(
-        &without_cargo(USES_BASE64).expect(3).stderr,
+        &without_cargo(USES_BASE64).expect(70).stderr,
         "kit build lists --all-crates",
     );
 
