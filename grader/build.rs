@@ -10,13 +10,7 @@ use std::{env, fs, io};
 const RUNTIMES: [&str; 4] = ["Cargo.toml", "Cargo.lock", "grader/judge", "grader/runner"];
 
 /// The folders of the built-in course.
-const COURSE: [&str; 5] = [
-    "exercises",
-    "general-crates",
-    "reference",
-    "rubrics",
-    "templates",
-];
+const COURSE: [&str; 4] = ["exercises", "reference", "rubrics", "templates"];
 
 /// The policy in each language.
 const POLICIES: [&str; 2] = ["POLICY.md", "docs/policy.fr.md"];

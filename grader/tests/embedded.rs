@@ -17,15 +17,8 @@ fn the_program_embeds_the_course_without_samples() {
     let embedded = Course::embedded(moulinette::embedded());
     let checkout = Course::read(&repository(), moulinette::embedded().runtimes).unwrap();
 
-    let course = [
-        "exercises",
-        "general-crates",
-        "reference",
-        "rubrics",
-        "templates",
-    ];
-    for parts in [&RUNTIMES[..], &course] {
-        assert_eq!(embedded.digest(parts), checkout.digest(parts));
+    for parts in [RUNTIMES, ["exercises", "reference", "rubrics", "templates"]] {
+        assert_eq!(embedded.digest(&parts), checkout.digest(&parts));
     }
     assert!(!embedded.has_samples());
 }

@@ -12,10 +12,10 @@ use moulinette_model::crates::{GeneralCrate, Series};
 use moulinette_model::exercise::Exercise;
 
 /// The folder of the Cargo package whose dependencies are the general crates.
-pub const GENERAL_FOLDER: &str = "general-crates";
+pub const GENERAL_FOLDER: &str = "templates/general-crates";
 
 /// The manifest in [`GENERAL_FOLDER`].
-pub const GENERAL_MANIFEST: &str = "general-crates/Cargo.toml";
+pub const GENERAL_MANIFEST: &str = "templates/general-crates/Cargo.toml";
 
 /// The entry of `excluded_crates` that stands for all general crates.
 const ALL: &str = "*";

@@ -6,7 +6,6 @@ pub(crate) const PARTS: &[&str] = &[
     "Cargo.toml",
     "Cargo.lock",
     "exercises",
-    "general-crates",
     "reference",
     "rubrics",
     "templates",

@@ -74,7 +74,7 @@ pub enum KitError {
     },
     /// Cargo chose a version of a general crate that is incompatible with the offered version.
     #[error(
-        "cargo did not choose version {} of `{}`; write one version, and no range, in `general-crates/Cargo.toml`",
+        "cargo did not choose version {} of `{}`; write one version, and no range, in `templates/general-crates/Cargo.toml`",
         .0.series, .0.package
     )]
     OtherVersion(GeneralCrate),

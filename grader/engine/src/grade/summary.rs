@@ -18,9 +18,8 @@ use moulinette_model::run_results::RunResults;
 use moulinette_submission::load::Submission;
 
 /// The top-level folders and files of a course that can affect a mark.
-const GRADED_PARTS: [&str; 7] = [
+const GRADED_PARTS: [&str; 6] = [
     "exercises",
-    "general-crates",
     "reference",
     "rubrics",
     "grader",

@@ -20,7 +20,7 @@ fn example(settings: &str) -> Example {
     let example = course(settings, &[("src/lib.rs", ANSWER), ("tests/all.rs", TEST)]);
     let unique = format!("{ANSWER}// {}", example.path().display());
     let files = [
-        ("general-crates/Cargo.toml", GENERAL),
+        ("templates/general-crates/Cargo.toml", GENERAL),
         ("reference/lists/src/lib.rs", &unique),
     ];
     example.write("course", &files);
