@@ -8,7 +8,7 @@ mod single_node;
 
 use cluster::Cluster;
 use ex02_protocol::{
-    AppendRequest, AppendResponse, AppendSent, Call, Config, Effects, Entry, Hint, History, NodeIndex, NodeSet, Nodes,
+    AppendRequest, AppendResponse, AppendSent, Call, Config, Effects, Entry, History, NodeIndex, NodeSet, Nodes,
     Observation, Part, Peer, Position, Proposal, Reply, Role, Size, Slot, VoteResponse, VoteSent,
 };
 use runner::collections::VecMap;
@@ -95,12 +95,8 @@ impl Nodes for Driver {
         self.on_cluster(|cluster| cluster.crash_after(node, messages));
     }
 
-    fn stabilize(&mut self, reach: NodeSet, value: u32) -> Effects {
-        self.on_cluster(|cluster| cluster.stabilize(reach, value))
-    }
-
-    fn heal(&mut self, value: u32) -> Effects {
-        self.on_cluster(|cluster| cluster.heal(value))
+    fn heal(&mut self, reach: NodeSet, value: u32) -> Effects {
+        self.on_cluster(|cluster| cluster.heal(reach, value))
     }
 
     fn start(&mut self, slot: Slot, size: Size) {
@@ -215,9 +211,5 @@ impl Nodes for Driver {
 
     fn heartbeat_timers(&mut self, slot: Slot) -> Vec<u64> {
         self.on_node(slot, |node| convert::heartbeat_timers(&node.outputs))
-    }
-
-    fn hint(&mut self, slot: Slot) -> Option<Hint> {
-        self.on_node(slot, |node| node.hint.clone())
     }
 }

@@ -3,12 +3,13 @@
 //! Ordinary checks compare single nodes with the reference where the statement determines their
 //! behaviour. Critical checks never do. The modules `*_rules` reject only the unsafe direction of
 //! each rule on a single node, `safety` and `commit_safety` check clusters against figure 3 of the
-//! Raft paper, and progress is critical only once all faults have ended.
+//! Raft paper.
 //!
 //! # Designs that must pass
 //!
 //! - A leader may start probing at any index, back up one entry at a time, retry at once or at the
-//!   next heartbeat, and send extra requests.
+//!   next heartbeat, send extra requests, and limit the entries of a request.
+//! - A follower may remove a conflicting entry at `prev_log_index` when it refuses a request.
 //! - Conflict hints have no fixed meaning, so scripts never give a hint to a single leader.
 //! - A node may refuse votes once it knows the leader, and give up when a majority refuses it.
 //! - Outputs may come in any order and include extra election timeouts within the range.
@@ -48,12 +49,8 @@ judge::main!(crate::driver::Driver);
 const NODE: Slot = 0;
 /// The command of a proposal whose value does not matter.
 const COMMAND: u32 = 7;
-/// More entries than a batch of 1000 or 1024 holds.
-const LONG_LOG: usize = 1100;
-/// More entries or nodes than 64 bits can mark.
-const PAST_64: u16 = 70;
-/// More entries or nodes than a byte can count.
-const PAST_U8: u16 = 300;
+/// More entries than a leader that limits its requests usually sends at once.
+const LONG_LOG: usize = 130;
 
 // The nodes of a cluster, named as in reports.
 const N1: NodeIndex = 0;

@@ -1,8 +1,8 @@
 //! The protocol of EX02: a simulated cluster, and single nodes that receive scripted messages.
 //!
 //! In a cluster step, a timer fires and its node exchanges messages with the nodes that it reaches.
-//! Other messages are lost. A delayed message waits while newer messages overtake it. A timer fires
-//! only if it is running.
+//! Other messages are lost. A delayed message waits while newer messages overtake it. The timer of
+//! a node's role is always running.
 //!
 //! Single nodes live in independent slots, so a missing method affects only the checks that call
 //! the method. Generated requests come from a [`History`], which keeps any sequence of requests
@@ -28,7 +28,7 @@ pub use protocol::config::{Config, Size, Timers};
 pub use protocol::history::{HISTORIES, History, Part, Slot, TERMS};
 use protocol::lines;
 pub use protocol::messages::{
-    AppendRequest, AppendResponse, AppendSent, Entries, Entry, Hint, Peer, Position, VoteResponse, VoteSent,
+    AppendRequest, AppendResponse, AppendSent, Entries, Entry, Peer, Position, VoteResponse, VoteSent,
     common_prefix_len,
 };
 
@@ -60,11 +60,9 @@ runner::protocol! {
         /// Crashes a node once it has sent or received this many `messages`, and at least one. At
         /// the end of the step in which it crashes, the node restarts with its whole state.
         fn crash_after(node: NodeIndex, messages: u8) => { lines::crash(*node, *messages) };
-        /// Discards old messages and runs the schedule of R10 among the nodes in `reach`.
-        fn stabilize(reach: NodeSet, value: u32) -> Effects => { lines::stabilization(*reach, *value) };
-        /// Ends all faults, and fires far more timers than R10 allows to get a command applied.
-        fn heal(value: u32) -> Effects
-            => "// all faults end: the running timers fire until a leader has replicated command {value}";
+        /// Ends all faults among the nodes in `reach`, and fires their timers until they have
+        /// applied the command `value`.
+        fn heal(reach: NodeSet, value: u32) -> Effects => { lines::healing(*reach, *value) };
 
         /// Creates node 1 of a cluster, with the usual timers.
         fn start(slot: Slot, size: Size) => { lines::new_node(*slot, &Config::usual(1, size.nodes().into())) };
@@ -90,7 +88,8 @@ runner::protocol! {
         fn append(slot: Slot, part: Part) -> AppendResponse => { lines::call(*slot, &Call::Append(*part)) };
         /// Delivers an explicit `AppendEntries`.
         fn deliver(slot: Slot, request: AppendRequest) -> AppendResponse => { lines::append(*slot, request) };
-        /// Fires the heartbeat timer and delivers a follower's positive response.
+        /// Fires the heartbeat timer and delivers a follower's positive response, often enough for
+        /// a leader that sends one entry at a time.
         fn acknowledged(slot: Slot, from: Peer) => { lines::acknowledged(*slot, *from) };
         /// Delivers the response to an `AppendEntries`, without hints.
         fn append_response(slot: Slot, from: Peer, term: u64, success: bool) => {
@@ -127,9 +126,5 @@ runner::protocol! {
         fn election_timers(slot: Slot) -> Vec<u64> => { lines::outputs(*slot, "ScheduleElectionTimeout") };
         /// Returns the heartbeat delays in the outputs of the last call, in milliseconds, sorted.
         fn heartbeat_timers(slot: Slot) -> Vec<u64> => { lines::outputs(*slot, "ScheduleHeartbeat") };
-        /// Returns the hints of the last response to an `AppendEntries`.
-        fn hint(slot: Slot) -> Option<Hint> => {
-            format!("// conflict_index and conflict_term of {}'s last answer to an append", lines::variable(*slot))
-        };
     }
 }

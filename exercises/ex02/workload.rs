@@ -1,14 +1,14 @@
-//! The workloads of the budgets: replication on three nodes, and an idle heartbeat.
+//! The workload of the budget: an idle heartbeat on three nodes.
 
-use ex02::{RaftConfig, RaftCore, RaftOutput, RequestVoteResponse};
+use ex02::{AppendEntriesRequest, RaftConfig, RaftCore, RaftOutput, RequestVoteResponse};
 use runner::Work;
 
-runner::workloads! { proposals, heartbeat }
+runner::workloads! { heartbeat }
 
 /// The most round trips of one heartbeat. Responses may trigger more requests, and the limit stops
 /// a leader that never finishes.
 const MAX_ROUND_TRIPS: usize = 4;
-/// The heartbeats that R10 allows in addition to one heartbeat for each entry.
+/// The heartbeats that a leader gets in addition to one heartbeat for each entry.
 const SPARE_HEARTBEATS: usize = 4;
 
 /// Three nodes, of which the first leads.
@@ -45,28 +45,38 @@ impl Cluster {
     /// Delivers one heartbeat and its responses. Returns the sum of the commands that were applied.
     fn heartbeat(&mut self) -> u64 {
         let mut sum = 0;
-        let mut outputs = self.leader.on_heartbeat_timeout();
+        let mut requests = [None, None];
+        keep_latest_requests(&mut requests, self.leader.on_heartbeat_timeout());
 
         for _ in 0..MAX_ROUND_TRIPS {
-            let mut next_outputs = Vec::new();
-            for output in outputs {
-                let RaftOutput::SendAppendEntries { target, request } = output else {
-                    continue;
-                };
-                let Some(follower) = self.followers.get_mut(target as usize - 2) else {
+            for (index, follower) in self.followers.iter_mut().enumerate() {
+                let Some(request) = requests[index].take() else {
                     continue;
                 };
 
                 let (response, follower_outputs) = follower.handle_append_entries(request);
                 sum += sum_of(&follower_outputs);
 
-                let leader_outputs = self.leader.handle_append_entries_response(target, response);
+                let leader_outputs = self.leader.handle_append_entries_response(index as u64 + 2, response);
                 sum += sum_of(&leader_outputs);
-                next_outputs.extend(leader_outputs);
+                keep_latest_requests(&mut requests, leader_outputs);
             }
-            outputs = next_outputs;
         }
         sum
+    }
+}
+
+/// Replaces the pending `requests` to nodes 2 and 3 by any newer requests among `outputs`. A
+/// success may answer only the latest request to its follower.
+fn keep_latest_requests(requests: &mut [Option<AppendEntriesRequest<u64>>; 2], outputs: Vec<RaftOutput<u64>>) {
+    for output in outputs {
+        if let RaftOutput::SendAppendEntries {
+            target: target @ 2..=3,
+            request,
+        } = output
+        {
+            requests[target as usize - 2] = Some(request);
+        }
     }
 }
 
@@ -79,20 +89,6 @@ fn sum_of(outputs: &[RaftOutput<u64>]) -> u64 {
         }
     }
     sum
-}
-
-/// `size` commands, each proposed and sent with a heartbeat of its own; then one more, so that all
-/// are applied by all.
-fn proposals(size: usize) -> Work {
-    runner::work(move || {
-        let mut cluster = Cluster::new();
-        let mut sum = 0;
-        for command in 0..size as u64 {
-            let index = cluster.leader.propose(command).unwrap_or_default();
-            sum += cluster.heartbeat() + index;
-        }
-        sum + cluster.heartbeat() + cluster.leader.commit_index()
-    })
 }
 
 /// A heartbeat and its answers, when all three nodes hold and have applied the same `size`

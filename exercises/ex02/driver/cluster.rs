@@ -136,6 +136,10 @@ impl Cluster {
         &self.members[usize::from(node)]
     }
 
+    pub(super) fn is_leader(&self, node: NodeIndex) -> bool {
+        self.member(node).role() == Role::Leader
+    }
+
     fn member_mut(&mut self, node: NodeIndex) -> &mut Member {
         &mut self.members[usize::from(node)]
     }
@@ -150,13 +154,12 @@ impl Cluster {
     /// Fires the election timer of `node`, which then exchanges messages with the nodes in `reach`.
     /// Returns false, and does nothing, if the timer is not running.
     pub(super) fn fire_election_timer(&mut self, node: NodeIndex, reach: NodeSet) -> bool {
-        if !self.member(node).has_election_timer {
+        if self.is_leader(node) {
             return false;
         }
         self.network.local(node, "election timeout");
 
         let member = self.member_mut(node);
-        member.has_election_timer = false;
         let outputs = member.core.on_election_timeout();
 
         let has_voted_for_itself = member.role() != Role::Follower;
@@ -173,12 +176,10 @@ impl Cluster {
     /// Fires the heartbeat timer of `node`, which then exchanges messages with the nodes in
     /// `reach`. Returns false, and does nothing, if the timer is not running.
     pub(super) fn fire_heartbeat_timer(&mut self, node: NodeIndex, reach: NodeSet) -> bool {
-        let member = self.member_mut(node);
-        if !member.has_heartbeat_timer {
+        if !self.is_leader(node) {
             return false;
         }
-        member.has_heartbeat_timer = false;
-        let outputs = member.core.on_heartbeat_timeout();
+        let outputs = self.member_mut(node).core.on_heartbeat_timeout();
 
         self.perform_outputs(node, outputs);
         self.exchange_messages(node, reach);
@@ -258,7 +259,7 @@ impl Cluster {
         }
     }
 
-    /// Applies the entries, starts the timers and sends the requests among the `outputs` of `node`.
+    /// Applies the entries and sends the requests among the `outputs` of `node`.
     /// A request to an unknown node is dropped.
     fn perform_outputs(&mut self, node: NodeIndex, outputs: Vec<RaftOutput<u32>>) {
         self.record_call(node);

@@ -20,9 +20,9 @@ pub(super) fn raft_config(config: Config) -> RaftConfig {
 
 pub(super) fn role(state: RaftState) -> Role {
     match state {
-        RaftState::Follower => Role::Follower,
         RaftState::Candidate => Role::Candidate,
         RaftState::Leader => Role::Leader,
+        _ => Role::Follower,
     }
 }
 

@@ -1,7 +1,4 @@
 //! A node of the simulated cluster, and the messages that such nodes exchange.
-//!
-//! The election timer runs from the start, and stops when it fires or the node leads. The node must
-//! schedule all other timers.
 
 use ex02::{
     AppendEntriesRequest, AppendEntriesResponse, RaftCore, RaftOutput, RequestVoteRequest, RequestVoteResponse,
@@ -44,11 +41,9 @@ pub(super) fn label(message: &Message) -> String {
     }
 }
 
-/// A node of the cluster, with its timers and counters.
+/// A node of the cluster, with its counters.
 pub(super) struct Member {
     pub(super) core: RaftCore<u32>,
-    pub(super) has_election_timer: bool,
-    pub(super) has_heartbeat_timer: bool,
     /// The number of entries that the node has applied since its creation.
     pub(super) applied_count: usize,
     /// The entries that the node has applied since the last report.
@@ -64,8 +59,6 @@ impl Member {
     pub(super) fn new(config: Config) -> Self {
         Self {
             core: RaftCore::new(convert::raft_config(config)),
-            has_election_timer: true,
-            has_heartbeat_timer: false,
             applied_count: 0,
             newly_applied: Vec::new(),
             reported: Reported::default(),
@@ -118,22 +111,11 @@ impl Member {
         }
     }
 
-    /// Records the entries to apply and the timers among `outputs`.
+    /// Records the entries to apply among `outputs`.
     pub(super) fn record(&mut self, outputs: &[RaftOutput<u32>]) {
         let applied = convert::applied_entries(outputs);
         self.applied_count += applied.len();
         self.newly_applied.extend(applied);
-
-        for output in outputs {
-            match output {
-                RaftOutput::ScheduleElectionTimeout(_) => self.has_election_timer = true,
-                RaftOutput::ScheduleHeartbeat(_) => self.has_heartbeat_timer = true,
-                _ => {}
-            }
-        }
-        if self.role() == Role::Leader {
-            self.has_election_timer = false;
-        }
     }
 
     /// Returns the changes since the last report, if any. `node` is the index of this member.

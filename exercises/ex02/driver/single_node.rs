@@ -3,7 +3,7 @@
 use ex02::{
     AppendEntriesRequest, AppendEntriesResponse, RaftCore, RaftOutput, RequestVoteRequest, RequestVoteResponse,
 };
-use ex02_protocol::{AppendRequest, AppendResponse, Config, Hint, Peer, Position, Role, VoteResponse};
+use ex02_protocol::{AppendRequest, AppendResponse, Config, Peer, Position, Role, VoteResponse};
 
 use super::convert;
 
@@ -14,8 +14,6 @@ pub(super) struct SingleNode {
     cluster: Vec<u64>,
     /// The outputs of the last call.
     pub(super) outputs: Vec<RaftOutput<u32>>,
-    /// The hints of the last response to an `AppendEntries`.
-    pub(super) hint: Option<Hint>,
 }
 
 impl SingleNode {
@@ -24,7 +22,6 @@ impl SingleNode {
             cluster: config.cluster.clone(),
             core: RaftCore::new(convert::raft_config(config)),
             outputs: Vec::new(),
-            hint: None,
         }
     }
 
@@ -59,7 +56,7 @@ impl SingleNode {
         }
     }
 
-    /// Delivers an `AppendEntries`, and keeps the hints of the response.
+    /// Delivers an `AppendEntries`.
     pub(super) fn receive_append(&mut self, request: AppendRequest) -> AppendResponse {
         let (response, outputs) = self.core.handle_append_entries(AppendEntriesRequest {
             term: request.term,
@@ -71,10 +68,6 @@ impl SingleNode {
         });
 
         self.outputs = outputs;
-        self.hint = Some(Hint {
-            index: response.conflict_index,
-            term: response.conflict_term,
-        });
         AppendResponse {
             term: response.term,
             success: response.success,
@@ -90,16 +83,20 @@ impl SingleNode {
     }
 
     /// Fires the heartbeat timer and delivers the success of `follower`, if the follower belongs to
-    /// the cluster. Keeps the outputs of both calls.
+    /// the cluster. Repeats both calls for each entry, and keeps all outputs.
     pub(super) fn replicate_to(&mut self, follower: Peer) {
         if !self.cluster.contains(&follower) {
             return;
         }
-        self.outputs = self.core.on_heartbeat_timeout();
 
-        let success = response_without_hints(self.core.current_term(), true);
-        let later_outputs = self.core.handle_append_entries_response(follower, success);
-        self.outputs.extend(later_outputs);
+        self.outputs.clear();
+        for _ in 0..=self.core.log().len() {
+            self.outputs.extend(self.core.on_heartbeat_timeout());
+
+            let success = response_without_hints(self.core.current_term(), true);
+            self.outputs
+                .extend(self.core.handle_append_entries_response(follower, success));
+        }
     }
 }
 

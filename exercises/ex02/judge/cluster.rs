@@ -74,7 +74,6 @@ pub fn for_each_transition(
             Response::campaign(effects)
             | Response::replicate(effects)
             | Response::arrive_late(effects)
-            | Response::stabilize(effects)
             | Response::heal(effects) => (&effects.nodes, &effects.votes),
             Response::propose(proposal) => (&proposal.nodes, &[]),
             _ => continue,

@@ -6,8 +6,9 @@ use judge::{PropertyRunner, Verdict, Violation};
 
 use crate::judge::NODE;
 use crate::judge::inspected_calls::inspected;
-use crate::judge::inspection::{backlogs, check_rule, check_rule_in_bursts, inspected_scenario};
+use crate::judge::inspection::{backlogs, check_rule, inspected_scenario};
 use crate::judge::model::{Event, Model, enforce};
+use crate::judge::progress::Milestone;
 use crate::judge::scenarios::{SMALL_SETUP, observe, replication};
 
 /// The highest index for which `is_committed` is asked. It lies beyond the logs of short scenarios.
@@ -32,7 +33,7 @@ pub fn commit_covers_only_safe_entries(property: &mut PropertyRunner<Script>) ->
     ];
 
     let verdict = check_rule(property, check_commit, &fixed);
-    let verdict = verdict.and_then(|| check_rule_in_bursts(property, check_commit));
+    let verdict = property.require_progress(verdict, Milestone::Commit.progress());
 
     // `is_committed` is no core operation, and a panic beyond the log commits nothing.
     let scripts = stored_entry_counts_as_committed();

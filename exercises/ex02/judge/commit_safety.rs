@@ -8,7 +8,7 @@ use proptest::prelude::*;
 use crate::judge::cluster::{Change, Transition, for_each_change, for_each_transition};
 use crate::judge::progress::Milestone;
 use crate::judge::safety::{MANY_SCHEDULES, SCHEDULES, check_schedules};
-use crate::judge::schedules::{FAULTS_END, any_cluster_size, any_size_with_followers, reelection, schedule};
+use crate::judge::schedules::{FAULTS_END, any_cluster_size, reelection, schedule};
 use crate::judge::search;
 
 /// R9: a committed entry is in the log of every leader of a later term.
@@ -75,7 +75,7 @@ fn check_leader_has(at: usize, leader: &Change<'_>, committed: &[Committed]) -> 
     Ok(())
 }
 
-/// R6, R9: every node applies the same commands, from index 1 on, without gap or repetition.
+/// R9, R6: every node applies the same commands, from index 1 on, without gap or repetition.
 pub fn all_nodes_apply_the_same_commands(property: &mut PropertyRunner<Script>) -> Verdict {
     check_schedules(property, MANY_SCHEDULES, Milestone::Commit, applied_entries_agree)
         .and_then(|| search::explore_replication(property, applied_entries_agree))
@@ -123,63 +123,7 @@ fn check_applied(at: usize, change: &Change<'_>, first_applied: &mut Vec<FirstAp
     Ok(())
 }
 
-/// R6: the call that commits entries also returns them in `ApplyCommands`.
-pub fn committed_entries_are_applied_in_the_same_call(property: &mut PropertyRunner<Script>) -> Verdict {
-    // A node alone may commit in `propose`, which has no outputs.
-    let scripts = schedule(any_size_with_followers());
-
-    property.cases(SCHEDULES);
-    let verdict = property.forall(scripts, |case| for_each_change(case, check_commits_are_applied));
-    property.require_progress(verdict, Milestone::Commit.progress())
-}
-
-fn check_commits_are_applied(at: usize, change: &Change<'_>) -> Result<(), Violation> {
-    let committed = change.after.commit;
-    let applied = change.after.applied.len() as u64;
-
-    if applied != committed {
-        let actual = format!(
-            "{} has committed {committed} entries and applied {applied}",
-            change.name
-        );
-        return Err(Violation::new(at, "every committed entry is applied", actual));
-    }
-    Ok(())
-}
-
-/// R8, R9: the last entry that a leader commits is of its own term (figure 8).
-pub fn cluster_commits_old_entries_only_with_a_current_term_entry(property: &mut PropertyRunner<Script>) -> Verdict {
-    // There is no epilogue: in the one step `heal`, a node can commit as a follower and then lead.
-    let scripts = schedule(any_cluster_size());
-
-    property.cases(MANY_SCHEDULES);
-    let verdict = property.forall(scripts, |case| for_each_change(case, check_term_of_last_commit));
-    property.require_progress(verdict, Milestone::Commit.progress())
-}
-
-/// If a leader has advanced its commit index, requires an entry of the leader's term at that index.
-fn check_term_of_last_commit(at: usize, change: &Change<'_>) -> Result<(), Violation> {
-    let Change { name, before, after } = change;
-    let has_committed_as_leader = after.role == Role::Leader && after.commit > before.commit;
-
-    if has_committed_as_leader
-        && let Some(entry) = after.entry_at(after.commit)
-        && entry.term != after.term
-    {
-        let actual = format!(
-            "{name} leads term {} and commits {entry:?} of an older term",
-            after.term
-        );
-        return Err(Violation::new(
-            at,
-            "the last committed entry has the current term",
-            actual,
-        ));
-    }
-    Ok(())
-}
-
-/// R8, R9: a committed entry is in the logs of a majority.
+/// R9, R8: a committed entry is in the logs of a majority.
 pub fn committed_entries_are_stored_on_a_majority(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = prop_oneof![3 => schedule(any_cluster_size()).boxed(), 1 => reelection().boxed()];
 

@@ -28,7 +28,6 @@ pub fn same_inputs_give_the_same_outputs(property: &mut PropertyRunner<Script>) 
         applied_entries(NODE),
         election_timers(NODE),
         heartbeat_timers(NODE),
-        hint(NODE),
         log(NODE),
     ]);
 
@@ -97,7 +96,6 @@ fn with_slot(step: &Step, new_slot: Slot) -> Step {
     | Step::applied_entries { slot }
     | Step::election_timers { slot }
     | Step::heartbeat_timers { slot }
-    | Step::hint { slot }
     | Step::log { slot } = &mut step
     {
         *slot = new_slot;

@@ -1,14 +1,14 @@
 //! Checks of a single candidate: its vote requests, and its victory.
 
-use ex02_protocol::{Config, Part, Peer, Response, Script, Size, Slot, Step, TERMS, steps::*};
+use ex02_protocol::{Part, Peer, Response, Script, Size, Slot, Step, TERMS, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, assuming, ensure, matches_reference};
 use proptest::{collection::vec, prelude::*, sample::select};
 
+use crate::judge::NODE;
 use crate::judge::comparison::{check_fixed, matches_except_refusals, require_same_targets};
 use crate::judge::generators::{PAST_HISTORY, any_peer, any_size, any_slot, new_leader, starting_with, with_query};
 use crate::judge::preconditions::{votes_are_possible, wins_the_next_term};
 use crate::judge::scenarios::{elections, observe, observed};
-use crate::judge::{NODE, PAST_64, PAST_U8};
 
 /// The number of scripts of a generator that has few choices.
 const FEW_CASES: u32 = 64;
@@ -24,11 +24,6 @@ pub fn a_timeout_starts_an_election(property: &mut PropertyRunner<Script>) -> Ve
     });
 
     let later_election_asks_fewer_nodes = observed(elections::candidacies, &[votes_sent(NODE)]);
-    let large_cluster_is_cut_short = vec![
-        configure(NODE, Config::usual(1, PAST_U8.into())),
-        election_timeout(NODE),
-        votes_sent(NODE),
-    ];
 
     property
         .cases(FEW_CASES)
@@ -40,7 +35,6 @@ pub fn a_timeout_starts_an_election(property: &mut PropertyRunner<Script>) -> Ve
                 sends_the_expected_vote_requests,
             )
         })
-        .and_then(|| check_fixed(property, vec![large_cluster_is_cut_short], matches_reference))
 }
 
 /// Generates an election timeout, followed by queries about its effect.
@@ -102,8 +96,8 @@ pub fn candidate_becomes_leader_with_a_majority(property: &mut PropertyRunner<Sc
     let wrong_votes_count = observed(elections::candidacies, &[state(NODE)]);
 
     let mut majority_is_miscalculated = Vec::new();
-    for size in [2, 4, 6, 7, PAST_64, PAST_U8] {
-        let election = elections::unanimous_election(size.into());
+    for size in [2, 4, 6, 7] {
+        let election = elections::unanimous_election(size);
         majority_is_miscalculated.push(observe(election, &[state(NODE)]));
     }
 

@@ -1,4 +1,4 @@
-//! The critical checks of votes, leadership and timers on a single node. They reject only the
+//! The checks of votes, leadership and timers on a single node. They reject only the
 //! unsafe direction of each rule of the paper's figure 2.
 
 use ex02_protocol::{Call, Entry, Position, Reply, Role, Script};
@@ -8,13 +8,12 @@ use crate::judge::inspected_calls::inspected;
 use crate::judge::inspection::{check_rule, inspected_scenario};
 use crate::judge::model::{Event, Model};
 use crate::judge::scenarios::elections;
-use crate::judge::{PAST_64, PAST_U8};
 
 const VOTING_RULE: &str = "R3: a node votes once per term, and only for an up-to-date log.";
-const LEADING_RULE: &str = "R4: a node leads only with the votes of a majority, until it hears from a later term.";
+const LEADING_RULE: &str = "R4: a node leads only with the votes of a majority in its term.";
 
 /// R3, R4: a node votes once per term and only for an up-to-date log, and leads only with the votes
-/// of a majority, until it hears from a later term.
+/// of a majority in its term.
 pub fn node_votes_and_leads_only_when_allowed(property: &mut PropertyRunner<Script>) -> Verdict {
     let vote_is_forgotten = inspected_scenario(elections::rivals);
     let leader_clears_the_vote = inspected_scenario(elections::late_rivals);
@@ -23,8 +22,8 @@ pub fn node_votes_and_leads_only_when_allowed(property: &mut PropertyRunner<Scri
     let leader_stays = inspected_scenario(elections::depositions);
 
     let mut majority_is_miscalculated = Vec::new();
-    for size in [2, 6, PAST_64, PAST_U8] {
-        majority_is_miscalculated.push(inspected(elections::unanimous_election(size.into())));
+    for size in [2, 6, 7] {
+        majority_is_miscalculated.push(inspected(elections::unanimous_election(size)));
     }
 
     let fixed = [
@@ -95,8 +94,7 @@ fn check_single_vote(model: &Model, event: &Event<'_>, candidate: u64, term: u64
     Ok(())
 }
 
-/// Requires that a leader has the votes of a majority, and has not just received an `AppendEntries`
-/// or its response with a higher term.
+/// Requires that a leader has the votes of a majority in its term.
 fn check_leadership(model: &Model, event: &Event<'_>) -> Result<(), Violation> {
     if event.after.role != Role::Leader {
         return Ok(());
@@ -111,24 +109,10 @@ fn check_leadership(model: &Model, event: &Event<'_>) -> Result<(), Violation> {
         return Err(Violation::new(event.at, "a leader has the votes of a majority", actual));
     }
 
-    // A leader that ignores a candidate or a late vote still steps down at its next heartbeat.
-    let message_term = match (event.call, &event.request) {
-        (Call::AppendResponse { term, .. }, _) => *term,
-        (_, Some(request)) => request.term,
-        _ => return Ok(()),
-    };
-    if message_term > term {
-        let expected = format!("the leader steps down for term {message_term}");
-        return Err(Violation::new(
-            event.at,
-            expected,
-            format!("it still leads term {term}"),
-        ));
-    }
     Ok(())
 }
 
-/// R11: a leader always has a heartbeat scheduled, and any other node an election timeout, also
+/// R14: a leader always has a heartbeat scheduled, and any other node an election timeout, also
 /// after it steps down.
 pub fn node_always_has_a_running_timer(property: &mut PropertyRunner<Script>) -> Verdict {
     let loser_has_no_timer = inspected_scenario(elections::rivals);

@@ -1,71 +1,74 @@
 //! Checks of a single follower. Generated requests come from successive leaders, in any order.
 
-use ex02_protocol::{Hint, History, Part, Position, Response, Script, Size, Slot, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference};
+use ex02_protocol::{AppendRequest, Part, Position, Reply, Script, Size, Step, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 use crate::judge::NODE;
-use crate::judge::comparison::{check_fixed, equal_except_refusals, is_current_append, matches_except_refusals};
-use crate::judge::generators::{
-    PAST_HISTORY, any_append, any_committed_query, any_slot, granted_vote, starting_with, with_query,
-};
+use crate::judge::comparison::{check_fixed, equal_except_refusals, is_current_append};
+use crate::judge::generators::{any_append, any_slot, granted_vote, starting_with, with_query};
+use crate::judge::inspection::{check_rule, inspected_scenario};
+use crate::judge::model::{Event, Model, log_contains, term_at};
 use crate::judge::scenarios::{observe, observed, replication};
 
 /// The `leader_commit` of a check that is not about commitment.
 const NO_COMMIT: u64 = 0;
-/// An index that becomes 1 in 32 bits.
-const PAST_U32: u64 = (1 << 32) + 1;
 
-/// Generates `AppendEntries` to a new node, each followed by a query. `max_commit` is the highest
-/// `leader_commit`.
-fn appends_with_queries<S: Strategy<Value = Step>>(
-    max_commit: u64,
-    any_query: fn(Slot) -> S,
-) -> impl Strategy<Value = Vec<Step>> {
-    any_slot().prop_flat_map(move |slot| {
-        let append = with_query(any_append(slot, max_commit), any_query(slot));
-        starting_with(vec![start(slot, Size::Five)], vec(append, 1..12))
-    })
+/// R5: a follower accepts a current request whose previous entry matches, and stores its entries.
+pub fn follower_accepts_a_matching_request(property: &mut PropertyRunner<Script>) -> Verdict {
+    check_rule(
+        property,
+        check_acceptance,
+        &[inspected_scenario(replication::following)],
+    )
 }
 
-/// R5: a follower accepts a current request whose previous entry matches, and removes entries only
-/// from the first conflict on.
-pub fn follower_truncates_only_conflicting_entries(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = appends_with_queries(NO_COMMIT, |slot| Just(log(slot)));
-    let commands_are_compared_for_terms = observed(replication::following, &[log(NODE)]);
-
-    property
-        .forall(scripts, matches_reference)
-        .and_then(|| check_fixed(property, commands_are_compared_for_terms, matches_reference))
+/// Returns the request of `event`, if its term is not stale and the node had its previous entry.
+fn matching_request<'a>(event: &'a Event<'_>) -> Option<&'a AppendRequest> {
+    let request = event.request.as_ref()?;
+    let has_prev = term_at(&event.before.log, request.prev.index) == Some(request.prev.term);
+    (has_prev && request.term >= event.before.term).then_some(request)
 }
 
-/// R6: a follower commits up to the smaller of `leader_commit` and the last index of a successful
-/// request.
+fn check_acceptance(_: &Model, event: &Event<'_>) -> Result<(), Violation> {
+    let Some(request) = matching_request(event) else {
+        return Ok(());
+    };
+
+    let is_accepted = event.after.reply == Reply::Append(true) && log_contains(&event.after.log, request);
+    let expected = "a success, and a log with the entries of the request";
+    ensure!(
+        is_accepted,
+        Violation::new(event.at, expected, format!("{:?}", event.after))
+    );
+    Ok(())
+}
+
+/// R6: a follower commits and applies up to the smaller of `leader_commit` and the last index of a
+/// matching request.
 pub fn follower_commits_up_to_the_last_matched_entry(property: &mut PropertyRunner<Script>) -> Verdict {
-    let any_query = |slot| prop_oneof![Just(commit(slot)), any_committed_query(slot)];
-    let scripts = appends_with_queries(PAST_HISTORY, any_query);
-
-    let queries = [
-        commit(NODE),
-        committed(NODE, 2),
-        committed(NODE, PAST_U32),
-        committed(NODE, u64::MAX),
-    ];
-    let large_index_is_truncated = observed(replication::following, &queries);
-
-    property
-        .forall(scripts, matches_except_refusals)
-        .and_then(|| check_fixed(property, large_index_is_truncated, matches_except_refusals))
+    check_rule(
+        property,
+        check_due_commits,
+        &[inspected_scenario(replication::following)],
+    )
 }
 
-/// R6: the call that commits entries returns them in `ApplyCommands`, once and in order.
-pub fn follower_applies_each_entry_once_in_order(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = appends_with_queries(PAST_HISTORY, |slot| Just(applied_entries(slot)));
-    let long_batch_is_applied_in_part = observed(replication::following, &[applied_entries(NODE)]);
+fn check_due_commits(model: &Model, event: &Event<'_>) -> Result<(), Violation> {
+    let Some(request) = matching_request(event) else {
+        return Ok(());
+    };
 
-    property
-        .forall(scripts, matches_except_refusals)
-        .and_then(|| check_fixed(property, long_batch_is_applied_in_part, matches_except_refusals))
+    let due = request.commit.min(request.last_index());
+    let committed = event.after.commit;
+    let applied = (model.applied_count + event.after.applied.len()) as u64;
+
+    if committed < due || applied < due {
+        let expected = format!("{due} entries committed and applied");
+        let actual = format!("{committed} committed and {applied} applied");
+        return Err(Violation::new(event.at, expected, actual));
+    }
+    Ok(())
 }
 
 /// R5: unless its term is stale, an `AppendEntries` makes the node a follower of its sender.
@@ -124,34 +127,6 @@ fn follows_the_expected_leader(case: &Case<'_, Script>) -> Result<(), Violation>
             knows_a_leader = true;
         } else if matches!(step, Step::election_timeout { .. } | Step::start { .. }) {
             knows_a_leader = false;
-        }
-    }
-    Ok(())
-}
-
-/// R5: after a mismatch, `conflict_index` is `None` or at most `prev_log_index`.
-pub fn conflict_index_is_at_most_prev_log_index(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = appends_with_queries(NO_COMMIT, |slot| Just(hint(slot)));
-    property.forall(scripts, hint_does_not_lead_forward)
-}
-
-fn hint_does_not_lead_forward(case: &Case<'_, Script>) -> Result<(), Violation> {
-    // The `prev_log_index` of the last request, if the log did not match there.
-    let mut mismatch_index = None;
-
-    for (at, step, response) in case.steps() {
-        if let (Step::append { slot, part }, Response::append(answer)) = (step, response) {
-            let request = History::of(*slot).request(*part);
-            let is_mismatch = !answer.success && answer.term == request.term;
-            mismatch_index = is_mismatch.then_some(request.prev.index);
-        }
-
-        if let Response::hint(Some(Hint { index: Some(index), .. })) = *response
-            && let Some(limit) = mismatch_index
-            && index > limit
-        {
-            let expected = format!("no conflict_index, or at most {limit}");
-            return Err(Violation::new(at, expected, index));
         }
     }
     Ok(())

@@ -6,7 +6,7 @@ use ex02_protocol::{Call, Step, steps::*};
 pub fn inspected(script: Vec<Step>) -> Vec<Step> {
     let mut steps = Vec::new();
     for step in script {
-        // This step makes two calls, and each call is inspected.
+        // This step becomes one heartbeat and one success, and each call is inspected.
         if let Step::acknowledged { slot, .. } = step {
             steps.push(inspect(slot, Call::HeartbeatTimeout));
         }

@@ -1,13 +1,13 @@
-//! Runs the critical checks on a single node, which inspect the whole node after every call.
+//! Runs the checks on a single node that inspect the whole node after every call.
 
 use ex02_protocol::{Call, Response, Role, Script, Step, steps::*};
-use judge::{BURST, Case, Progress, PropertyRunner, Verdict, shrink};
+use judge::{Case, Progress, PropertyRunner, Verdict, shrink};
 
 use crate::judge::inspected_calls::inspected;
 use crate::judge::lifetimes::{TIMERS_FIRE, lifetime};
 use crate::judge::model::{Rule, enforce};
-use crate::judge::scenarios::{Scenario, elections, observed, replication};
-use crate::judge::{COMMAND, NODE, PAST_U8};
+use crate::judge::scenarios::{Scenario, elections, observed};
+use crate::judge::{COMMAND, LONG_LOG, NODE};
 
 /// The number of generated lifetimes per check.
 const LIFETIMES: u32 = 88;
@@ -30,27 +30,16 @@ pub fn check_rule(property: &mut PropertyRunner<Script>, rule: Rule, fixed: &[Ve
     property.require_progress(verdict, becomes_leader)
 }
 
-/// Checks `rule` on a leader and on a follower that handle a burst of entries in one call.
-pub fn check_rule_in_bursts(property: &mut PropertyRunner<Script>, rule: Rule) -> Verdict {
-    let obeys_rule = |case: &Case<'_, Script>| enforce(rule, case);
-    let leading = backlog(2, BURST.into());
-    let following = inspected(replication::catching_up(BURST.into()));
-
-    property
-        .burst(&leading, obeys_rule)
-        .and_then(|| property.burst(&following, obeys_rule))
-}
-
 /// Returns the scripts of `scenario` for the usual setups, with each call inspected.
 pub fn inspected_scenario(scenario: Scenario) -> Vec<Vec<Step>> {
     observed(scenario, &[]).into_iter().map(inspected).collect()
 }
 
-/// Returns backlogs in clusters of even size, and a backlog that a byte cannot count.
+/// Returns backlogs in clusters of even size, and a long backlog.
 pub fn backlogs() -> Vec<Vec<Step>> {
     let leader_of_two_commits_alone = backlog(2, 1);
     let half_is_a_majority = backlog(6, 2);
-    let long_batch_is_cut_short = backlog(3, PAST_U8.into());
+    let long_batch_is_cut_short = backlog(3, LONG_LOG as u32);
     vec![leader_of_two_commits_alone, half_is_a_majority, long_batch_is_cut_short]
 }
 

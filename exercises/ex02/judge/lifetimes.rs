@@ -1,5 +1,5 @@
-//! Generates the scripts of the critical checks on a single node, which take the node through every
-//! role.
+//! Generates the scripts of the checks that inspect a single node, which take the node through
+//! every role.
 //!
 //! The node first follows the leaders of a history, and then lives through some [`Round`]s.
 

@@ -7,8 +7,9 @@ use ex02_protocol::{
 use judge::{PropertyRunner, Verdict, Violation};
 
 use crate::judge::election_rules::is_more_up_to_date;
-use crate::judge::inspection::{backlogs, check_rule, check_rule_in_bursts, inspected_scenario};
+use crate::judge::inspection::{backlogs, check_rule, inspected_scenario};
 use crate::judge::model::{Event, Model, log_contains, term_at};
+use crate::judge::progress::Milestone;
 use crate::judge::scenarios::{elections, replication};
 
 const APPENDING_RULE: &str = "R5: a follower changes its log only as a matching request of the current leader asks.";
@@ -29,7 +30,8 @@ pub fn log_changes_only_as_requested(property: &mut PropertyRunner<Script>) -> V
         index_ignores_a_truncation,
         backlogs(),
     ];
-    check_rule(property, check_log, &fixed).and_then(|| check_rule_in_bursts(property, check_log))
+    let verdict = check_rule(property, check_log, &fixed);
+    property.require_progress(verdict, Milestone::Replication.progress())
 }
 
 fn check_log(_: &Model, event: &Event<'_>) -> Result<(), Violation> {
@@ -131,7 +133,8 @@ pub fn requests_match_the_state_of_their_sender(property: &mut PropertyRunner<Sc
         next_index_outlives_its_term,
         backlogs(),
     ];
-    check_rule(property, check_requests, &fixed).and_then(|| check_rule_in_bursts(property, check_requests))
+    let verdict = check_rule(property, check_requests, &fixed);
+    property.require_progress(verdict, Milestone::Replication.progress())
 }
 
 /// Checks each request that the call has sent.

@@ -61,22 +61,6 @@ pub fn has_one_valid_election(steps: &[&Step]) -> bool {
     true
 }
 
-/// Returns whether the script has one valid election, and all responses to `AppendEntries` have
-/// the term of that election.
-pub fn append_responses_are_current(steps: &[&Step]) -> bool {
-    let election_term = last_append_term(steps) + 1;
-    let has_other_term = |step: &&Step| matches!(step, Step::append_response { term, .. } if *term != election_term);
-    has_one_valid_election(steps) && !steps.iter().any(has_other_term)
-}
-
-/// Returns whether the script has one valid election, and all responses to `AppendEntries` have a
-/// term before that election.
-pub fn append_responses_are_stale(steps: &[&Step]) -> bool {
-    let stale_terms = 1..=last_append_term(steps);
-    let is_not_stale = |step: &&Step| matches!(step, Step::append_response { term, .. } if !stale_terms.contains(term));
-    has_one_valid_election(steps) && !steps.iter().any(is_not_stale)
-}
-
 /// Returns whether vote requests use only terms without a known leader, and each candidate reports
 /// one possible log throughout a term.
 pub fn vote_requests_are_valid(steps: &[&Step]) -> bool {

@@ -6,67 +6,47 @@ use proptest::prelude::*;
 
 use crate::judge::cluster::{Node, Transition, for_each_transition};
 use crate::judge::comparison::check_fixed;
-use crate::judge::schedules::{LAST_COMMAND, any_size_with_followers, schedule};
-use crate::judge::{N1, N2, N3, N5, PAST_64, PAST_U8, reaching, reaching_all};
+use crate::judge::schedules::{LAST_COMMAND, schedule};
+use crate::judge::{LONG_LOG, N1, N2, N3, N5, reaching, reaching_all};
 
-/// The number of schedules in a check of R10's own bounds.
+/// The number of schedules for each size of cluster.
 const SCHEDULES: u32 = 96;
-
-/// R10: after any schedule, three connected nodes elect a leader, repair their logs and apply a new
-/// command.
-pub fn connected_cluster_of_three_makes_progress(property: &mut PropertyRunner<Script>) -> Verdict {
-    let recovery = [stabilize(reaching(&[N1, N2, N3]), LAST_COMMAND)];
-    let scripts = with_suffix(schedule(Just(Size::Three)), &recovery);
-
-    let mut long_repair_is_too_slow = third_node_misses(PAST_64);
-    long_repair_is_too_slow.extend([
-        replicate(N1, reaching(&[N2])),
-        stabilize(reaching(&[N2, N3]), LAST_COMMAND),
-    ]);
-
-    property
-        .cases(SCHEDULES)
-        .forall(scripts, recovers)
-        .and_then(|| check_fixed(property, vec![long_repair_is_too_slow], recovers))
-}
 
 /// R10: after any schedule, three connected nodes out of five elect a leader, repair their logs and
 /// apply a new command.
 pub fn three_of_five_make_progress(property: &mut PropertyRunner<Script>) -> Verdict {
-    let recovery = [stabilize(reaching(&[N2, N3, N5]), LAST_COMMAND)];
+    let recovery = [heal(reaching(&[N2, N3, N5]), LAST_COMMAND)];
     let scripts = with_suffix(schedule(Just(Size::Five)), &recovery);
     property.cases(SCHEDULES).forall(scripts, recovers)
 }
 
-/// R10: once all faults have ended, the timers that the nodes have set lead to a leader, and every
-/// node applies a new command.
+/// R10: once all faults have ended, the nodes elect a leader and all apply a new command.
 pub fn healed_cluster_applies_a_new_command(property: &mut PropertyRunner<Script>) -> Verdict {
-    let recovery = [heal(LAST_COMMAND)];
-    let scripts = with_suffix(schedule(any_size_with_followers()), &recovery);
+    let mut verdict = Verdict::Passed;
+    for size in [Size::Three, Size::Four, Size::Five] {
+        let recovery = [heal(reaching_all(size.nodes()), LAST_COMMAND)];
+        let scripts = with_suffix(schedule(Just(size)), &recovery);
+        verdict = verdict.and_then(|| property.cases(SCHEDULES).forall(scripts, recovers));
+    }
 
-    let mut long_repair_never_ends = third_node_misses(PAST_U8);
-    long_repair_never_ends.extend([campaign(N2, reaching(&[N1])), heal(LAST_COMMAND)]);
-
-    property
-        .cases(128)
-        .forall(scripts, recovers)
-        .and_then(|| check_fixed(property, vec![long_repair_never_ends], recovers))
+    let mut long_repair_never_ends = third_node_misses(LONG_LOG);
+    long_repair_never_ends.extend([campaign(N2, reaching(&[N1])), heal(reaching_all(3), LAST_COMMAND)]);
+    verdict.and_then(|| check_fixed(property, vec![long_repair_never_ends], recovers))
 }
 
 /// Returns a schedule of three nodes, in which n1 leads and replicates this many `commands` to n2
 /// alone.
-fn third_node_misses(commands: u16) -> Vec<Step> {
+fn third_node_misses(commands: usize) -> Vec<Step> {
     let mut steps = vec![cluster(Size::Three), campaign(N1, reaching(&[N2]))];
-    steps.extend(vec![propose(N1); commands.into()]);
+    steps.extend(vec![propose(N1); commands]);
     steps.push(replicate(N1, reaching(&[N2])));
     steps
 }
 
-/// Requires that the connected nodes have applied the last command after `stabilize` and `heal`.
+/// Requires that the connected nodes have applied the last command after `heal`.
 fn recovers(case: &Case<'_, Script>) -> Result<(), Violation> {
     for_each_transition(case, |transition| match transition.step {
-        Step::stabilize { reach, .. } => check_recovery(transition, *reach),
-        Step::heal { .. } => check_recovery(transition, reaching_all(transition.nodes.len() as u8)),
+        Step::heal { reach, .. } => check_recovery(transition, *reach),
         _ => Ok(()),
     })
 }
@@ -119,7 +99,7 @@ impl Milestone {
     /// Returns the requirement that five new nodes without faults reach this milestone, as R10
     /// says.
     pub fn progress(self) -> Progress<'static, Script> {
-        let script = [cluster(Size::Five), heal(1)];
+        let script = [cluster(Size::Five), heal(reaching_all(5), 1)];
         Progress::checked_by(&script, move |case| {
             for_each_transition(case, |transition| self.check(transition))
         })

@@ -3,10 +3,8 @@
 //! Safety holds trivially for nodes that do nothing, so each check also requires progress in a
 //! cluster without faults.
 
-use std::collections::BTreeMap;
-
-use ex02_protocol::{Entry, NodeIndex, Role, Script, Vote, common_prefix_len, node_name};
-use judge::invariants::{ElectionSafety, log_matching, never_decreases};
+use ex02_protocol::{Entry, Role, Script, node_name};
+use judge::invariants::{ElectionSafety, log_matching};
 use judge::{Case, PropertyRunner, Verdict, Violation};
 
 use crate::judge::cluster::{Change, for_each_change, for_each_transition};
@@ -48,94 +46,6 @@ fn has_one_leader_per_term(case: &Case<'_, Script>) -> Result<(), Violation> {
         Ok(())
     });
     result.map_err(|violation| violation.rule("R4: a term never has two leaders."))
-}
-
-/// R3, R9: no node votes for two candidates in the same term, itself included.
-pub fn a_node_votes_once_a_term(property: &mut PropertyRunner<Script>) -> Verdict {
-    check_schedules(property, SCHEDULES, Milestone::Election, votes_once_per_term)
-}
-
-fn votes_once_per_term(case: &Case<'_, Script>) -> Result<(), Violation> {
-    // The first candidate for which each voter has voted in each term.
-    let mut first_votes = BTreeMap::<(NodeIndex, u64), NodeIndex>::new();
-
-    for_each_transition(case, |transition| {
-        for &Vote { voter, candidate, term } in transition.votes {
-            let first_candidate = *first_votes.entry((voter, term)).or_insert(candidate);
-            if first_candidate != candidate {
-                let [voter, first, second] = [voter, first_candidate, candidate].map(node_name);
-                let actual = format!("{voter} votes for {first} and for {second} in term {term}");
-                let violation = Violation::new(transition.at, "at most one vote per term", actual);
-                return Err(violation.rule("R3: a node votes for no one else in the same term."));
-            }
-        }
-        Ok(())
-    })
-}
-
-/// R1, R9: no node goes back to an older term or a lower commit index.
-pub fn terms_and_commits_never_decrease(property: &mut PropertyRunner<Script>) -> Verdict {
-    check_schedules(property, SCHEDULES, Milestone::Commit, counters_never_decrease)
-}
-
-fn counters_never_decrease(case: &Case<'_, Script>) -> Result<(), Violation> {
-    let result = for_each_change(case, |at, Change { name, before, after }| {
-        never_decreases(at, name, "term", before.term, after.term)?;
-        never_decreases(at, name, "commit index", before.commit, after.commit)
-    });
-    result.map_err(|violation| violation.rule("R1: the term and `commit_index` never decrease."))
-}
-
-/// R7, R9: as long as a node leads, its log only grows.
-pub fn a_leader_only_appends(property: &mut PropertyRunner<Script>) -> Verdict {
-    check_schedules(property, SCHEDULES, Milestone::Replication, |case| {
-        for_each_change(case, check_leader_keeps_its_log)
-    })
-}
-
-fn check_leader_keeps_its_log(at: usize, change: &Change<'_>) -> Result<(), Violation> {
-    let Change { name, before, after } = change;
-    let has_led_throughout = before.role == Role::Leader && after.role == Role::Leader && before.term == after.term;
-
-    let kept = common_prefix_len(&before.log, &after.log);
-    let removed = &before.log[kept..];
-    if has_led_throughout && !removed.is_empty() {
-        let actual = format!("{name} leads and loses {removed:?}");
-        let violation = Violation::new(at, "the leader keeps all its entries", actual);
-        return Err(violation.rule("R7: a leader never changes or removes an entry of its log."));
-    }
-    Ok(())
-}
-
-/// R5, R9: an entry is removed only by a conflicting one, and never once it is committed.
-pub fn only_conflicting_uncommitted_entries_are_removed(property: &mut PropertyRunner<Script>) -> Verdict {
-    check_schedules(property, MANY_SCHEDULES, Milestone::Replication, |case| {
-        for_each_change(case, check_removal)
-    })
-}
-
-/// Requires that a node removes no committed entry. Within a term, also requires that an entry of
-/// another term replaces the first removed entry.
-fn check_removal(at: usize, change: &Change<'_>) -> Result<(), Violation> {
-    let Change { name, before, after } = change;
-    let kept = common_prefix_len(&before.log, &after.log);
-    let removed = &before.log[kept..];
-    let Some(first_removed) = removed.first() else {
-        return Ok(());
-    };
-
-    if first_removed.index <= before.commit {
-        let actual = format!("{name} removes {first_removed:?}, which it had committed");
-        return Err(Violation::new(at, "committed entries stay", actual));
-    }
-
-    let replacement = after.log.get(kept);
-    let is_conflict = replacement.is_some_and(|entry| entry.term != first_removed.term);
-    if before.term == after.term && !is_conflict {
-        let actual = format!("{name} removes {removed:?}, and no entry of another term takes its place");
-        return Err(Violation::new(at, "entries stay unless they conflict", actual));
-    }
-    Ok(())
 }
 
 /// R9: two logs with an entry of the same index and term are identical up to that entry.

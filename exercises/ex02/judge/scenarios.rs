@@ -1,6 +1,6 @@
 //! Hand-written histories of one node in a cluster of five. Checks add their own queries.
 //!
-//! Each scenario runs with several [`Setup`]s. These have the unusual IDs, large terms and long
+//! Each scenario runs with several [`Setup`]s. These have the unusual IDs, later terms and long
 //! batches that generated scripts lack.
 
 pub mod elections;
@@ -9,7 +9,7 @@ mod setup;
 
 use ex02_protocol::Step;
 
-pub use setup::{EXTREME_SETUPS, SMALL_SETUP};
+pub use setup::SMALL_SETUP;
 use setup::{Setup, USUAL_SETUPS};
 
 /// Returns scripts without queries.

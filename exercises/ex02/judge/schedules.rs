@@ -16,18 +16,16 @@ const MESSAGES_PER_VOTER: u8 = 3;
 /// After each schedule, the faults end and the timers fire until a new command is applied. Each
 /// node then commits and applies whatever the schedule has left in its log.
 pub const FAULTS_END: Epilogue<Step> = Epilogue {
-    pass_time: |_| vec![heal(LAST_COMMAND)],
+    pass_time: |schedule| match schedule.first() {
+        Some(Step::cluster { size }) => vec![heal(reaching_all(size.nodes()), LAST_COMMAND)],
+        _ => Vec::new(),
+    },
     // Each step already reports all changes.
     is_query: |_| false,
 };
 
-/// Generates a cluster size of three or five, less often four, and occasionally one.
-pub fn any_cluster_size() -> impl Strategy<Value = Size> {
-    prop_oneof![1 => Just(Size::One), 16 => any_size_with_followers()]
-}
-
 /// Generates a cluster size of three or five, and less often four.
-pub fn any_size_with_followers() -> impl Strategy<Value = Size> {
+pub fn any_cluster_size() -> impl Strategy<Value = Size> {
     prop_oneof![4 => Just(Size::Three), 1 => Just(Size::Four), 3 => Just(Size::Five)]
 }
 

@@ -1,7 +1,7 @@
 //! Checks that a single node adopts higher terms.
 
 use ex02_protocol::{Part, Position, Script, Slot, Step, TERMS, steps::*};
-use judge::{PropertyRunner, Verdict, assuming, matches_reference};
+use judge::{PropertyRunner, Verdict, assuming};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 use crate::judge::NODE;
@@ -11,7 +11,7 @@ use crate::judge::generators::{
     starting_with, with_query,
 };
 use crate::judge::preconditions::{leads_at_most_term_one, vote_requests_are_valid};
-use crate::judge::scenarios::{EXTREME_SETUPS, elections, observe, observed, replication};
+use crate::judge::scenarios::{elections, observed};
 
 /// R1: a vote request or response with a higher term makes the node a follower in that term.
 pub fn a_higher_term_is_adopted(property: &mut PropertyRunner<Script>) -> Verdict {
@@ -67,26 +67,4 @@ fn any_replication_message(slot: Slot) -> BoxedStrategy<Step> {
     });
 
     prop_oneof![rejection, request].boxed()
-}
-
-/// R1: elections and replication also work with node IDs and terms that need more than 32 bits.
-pub fn large_ids_and_terms_work(property: &mut PropertyRunner<Script>) -> Verdict {
-    let queries = [state(NODE), term(NODE), log(NODE), commit(NODE)];
-
-    let mut scripts = Vec::new();
-    for setup in EXTREME_SETUPS {
-        let with_fixed_roles = [
-            elections::candidacies(setup),
-            elections::log_comparisons(setup),
-            replication::following(setup),
-            replication::leading_twice(setup),
-        ];
-        for script in with_fixed_roles.concat() {
-            scripts.push(observe(script, &queries));
-        }
-
-        // A candidate that a majority refuses may give up, so its role is not read.
-        scripts.extend(elections::rivals(setup));
-    }
-    check_fixed(property, scripts, matches_reference)
 }

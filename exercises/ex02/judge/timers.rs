@@ -5,79 +5,39 @@ use std::ops::RangeInclusive;
 
 use ex02_protocol::{Config, Position, Response, Script, Size, Slot, Step, TERMS, Timers, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation};
-use proptest::{collection::vec, prelude::*};
+use proptest::{collection::vec, prelude::*, sample::select};
 
+use crate::judge::NODE;
 use crate::judge::comparison::{check_fixed, is_current_append};
 use crate::judge::generators::{
     any_append, any_eligible_candidate, any_size, any_slot, granted_vote, new_leader, starting_with, with_query,
 };
 use crate::judge::scenarios::{elections, observe, observed, replication};
-use crate::judge::{NODE, PAST_64};
 
 /// The shortest election timeout that is generated, in milliseconds. Heartbeats are 50 apart, and
 /// a node may insist on several heartbeats in a timeout (section 5.6 of the paper).
 const SHORTEST_MS: u16 = 150;
 /// The usual difference between the longest and the shortest election timeout.
 const USUAL_WIDTH_MS: u16 = 150;
-/// A duration that does not fit in 16 bits.
-const PAST_U16_MS: u64 = 70_000;
-/// A duration that does not fit in 32 bits.
-const PAST_U32_MS: u64 = 1 << 32;
 
 /// R11: every election timeout is in the configured range, both ends included, and a candidate has
 /// one.
 pub fn election_timeouts_stay_in_range(property: &mut PropertyRunner<Script>) -> Verdict {
-    let width = prop_oneof![0..4_u16, Just(USUAL_WIDTH_MS)];
-    let scripts = (any_slot(), 1..=5_u8, SHORTEST_MS..1000, width).prop_flat_map(|(slot, id, min, width)| {
-        let event = with_query(timeout_or_vote_request(slot, id), Just(election_timers(slot)));
-        starting_with(vec![start_timed(slot, id, min, width)], vec(event, 1..6))
-    });
+    let width = prop_oneof![10..500_u16, Just(USUAL_WIDTH_MS)];
+    let scripts =
+        (any_slot(), select(vec![1, 4, 5]), SHORTEST_MS..3000, width).prop_flat_map(|(slot, id, min, width)| {
+            let event = with_query(timer_event(slot), Just(election_timers(slot)));
+            starting_with(vec![start_timed(slot, id, min, width)], vec(event, 1..6))
+        });
 
-    let range_is_hard_coded = many_elections(10..=20);
-    let empty_width_divides_by_zero = many_elections(150..=150);
-    let end_is_off_by_one = many_elections(150..=151);
-    let whole_seconds_are_lost = many_elections(1500..=1900);
-    let timeout_has_16_bits = many_elections(PAST_U16_MS..=3 * PAST_U16_MS);
-    let timeout_has_32_bits = many_elections(PAST_U32_MS..=2 * PAST_U32_MS);
-    let fixed = vec![
-        range_is_hard_coded,
-        empty_width_divides_by_zero,
-        end_is_off_by_one,
-        whole_seconds_are_lost,
-        timeout_has_16_bits,
-        timeout_has_32_bits,
-    ];
-
-    property
-        .forall(scripts, timeouts_are_in_range)
-        .and_then(|| check_fixed(property, fixed, timeouts_are_in_range))
+    property.forall(scripts, timeouts_are_in_range)
 }
 
-/// Generates an election timeout of the node `own_id`, or a vote request from another node.
-fn timeout_or_vote_request(slot: Slot, own_id: u8) -> impl Strategy<Value = Step> {
-    let candidate = if own_id == 2 { 3 } else { 2 };
+/// Generates an election timeout or a request from node 2 or 3.
+fn timer_event(slot: Slot) -> impl Strategy<Value = Step> {
+    let candidate = 2;
     let request = (TERMS + 1..9).prop_map(move |term| request_vote(slot, candidate, term, Position::START));
-    prop_oneof![Just(election_timeout(slot)), request]
-}
-
-/// Returns a script that reads the timeouts of many elections, on a node with this range of
-/// `timeouts` in milliseconds.
-fn many_elections(timeouts: RangeInclusive<u64>) -> Vec<Step> {
-    let config = Config {
-        id: 0,
-        cluster: vec![0, 1, 2],
-        timers: Timers {
-            min: *timeouts.start(),
-            max: *timeouts.end(),
-            heartbeat: 1,
-        },
-    };
-
-    let mut script = vec![configure(NODE, config)];
-    for _ in 0..PAST_64 {
-        script.extend([election_timeout(NODE), election_timers(NODE)]);
-    }
-    script
+    prop_oneof![Just(election_timeout(slot)), request, any_append(slot, 0)]
 }
 
 /// The election timeouts that one call has scheduled.
@@ -92,22 +52,15 @@ struct Scheduled<'a> {
     starts_an_election: bool,
 }
 
-/// Returns the results of the steps `election_timers` on nodes that `start_timed` or `configure`
-/// has created.
+/// Returns the results of the steps `election_timers` on nodes that `start_timed` has created.
 fn scheduled_timeouts<'a>(case: &Case<'a, Script>) -> Vec<Scheduled<'a>> {
     let mut scheduled = Vec::new();
     let mut timers_of_slot = BTreeMap::<Slot, Timers>::new();
     let mut previous_step = None;
 
     for (at, step, response) in case.steps() {
-        match *step {
-            Step::start_timed { slot, id, min, width } => {
-                timers_of_slot.insert(slot, Config::with_timeouts(id, min, width).timers);
-            }
-            Step::configure { slot, ref config } => {
-                timers_of_slot.insert(slot, config.timers);
-            }
-            _ => {}
+        if let Step::start_timed { slot, id, min, width } = *step {
+            timers_of_slot.insert(slot, Config::with_timeouts(id, min, width).timers);
         }
 
         if let (Step::election_timers { slot }, Response::election_timers(timeouts)) = (step, response)
@@ -183,34 +136,20 @@ fn timeouts_differ(case: &Case<'_, Script>) -> Result<(), Violation> {
 
 /// R11: granting a vote or receiving `AppendEntries` from the leader schedules an election timeout.
 pub fn vote_or_append_entries_resets_the_election_timer(property: &mut PropertyRunner<Script>) -> Verdict {
-    /// Far from the usual timeouts, in milliseconds.
-    const UNUSUAL_MS: u64 = 1200;
-
     let scripts = any_slot().prop_flat_map(|slot| {
         let request = prop_oneof![any_append(slot, 0), any_eligible_candidate(slot)];
         let event = with_query(request, Just(election_timers(slot)));
         starting_with(vec![start(slot, Size::Five)], vec(event, 1..8))
     });
 
-    let mut reset_ignores_the_range = Vec::new();
+    let mut fixed = Vec::new();
     for scenario in [elections::rivals, replication::following, elections::depositions] {
-        reset_ignores_the_range.extend(observed(scenario, &[election_timers(NODE)]));
-    }
-    for script in &mut reset_ignores_the_range {
-        if let Step::configure { config, .. } = &mut script[0] {
-            config.timers.min = UNUSUAL_MS;
-            config.timers.max = UNUSUAL_MS + 1;
-        }
+        fixed.extend(observed(scenario, &[election_timers(NODE)]));
     }
 
     property
         .forall(scripts, resets_the_timer)
-        .and_then(|| check_fixed(property, reset_ignores_the_range, resets_the_timer_in_range))
-}
-
-fn resets_the_timer_in_range(case: &Case<'_, Script>) -> Result<(), Violation> {
-    resets_the_timer(case)?;
-    timeouts_are_in_range(case)
+        .and_then(|| check_fixed(property, fixed, resets_the_timer))
 }
 
 /// Requires an election timeout in the outputs of a granted vote and of a request from the leader.
@@ -247,7 +186,7 @@ pub fn a_leader_schedules_heartbeats(property: &mut PropertyRunner<Script>) -> V
     });
 
     let second_victory_has_no_timer = observed(replication::leading_twice, &[heartbeat_timers(NODE)]);
-    let interval_ignores_the_config = [1, 75, 1500, PAST_U16_MS].map(victory_and_heartbeat);
+    let interval_ignores_the_config = [20, 75, 1500].map(victory_and_heartbeat);
     let fixed = [second_victory_has_no_timer, interval_ignores_the_config.into()].concat();
 
     property

@@ -5,8 +5,6 @@ use serde::{Deserialize, Serialize};
 /// The size of a cluster.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Size {
-    /// One node.
-    One,
     /// Three nodes.
     Three,
     /// Four nodes, of which three are a majority.
@@ -21,7 +19,6 @@ impl Size {
     /// Returns the number of nodes.
     pub fn nodes(self) -> u8 {
         match self {
-            Self::One => 1,
             Self::Three => 3,
             Self::Four => 4,
             Self::Five => 5,

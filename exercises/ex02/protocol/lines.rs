@@ -49,8 +49,8 @@ pub fn crash(node: NodeIndex, messages: u8) -> String {
     format!("// {name} will crash after sending or receiving {messages} message(s), and restart with its state")
 }
 
-/// Renders the step `stabilize`.
-pub fn stabilization(reach: NodeSet, value: u32) -> String {
+/// Renders the step `heal`.
+pub fn healing(reach: NodeSet, value: u32) -> String {
     let names = list_names(members(reach));
     format!("// {names} can talk: they elect a leader, it proposes {value} and sends heartbeats")
 }
@@ -100,11 +100,14 @@ pub fn call(slot: Slot, call: &Call) -> String {
     }
 }
 
-/// Renders a heartbeat, and the positive response of the follower `from`.
+/// Renders heartbeats, and the positive responses of the follower `from`.
 pub fn acknowledged(slot: Slot, from: Peer) -> String {
     let heartbeat = call(slot, &Call::HeartbeatTimeout);
     let response = call(slot, &Call::Acknowledge { from });
-    format!("{heartbeat} {response}")
+    format!(
+        "for _ in 0..={}.log().len() {{ {heartbeat} {response} }}",
+        variable(slot)
+    )
 }
 
 /// Renders the delivery of a response without hints. `term` is a Rust expression.

@@ -131,12 +131,3 @@ pub struct AppendResponse {
     /// Whether the log matched.
     pub success: bool,
 }
-
-/// The hints of a response to an `AppendEntries`.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Hint {
-    /// `conflict_index`.
-    pub index: Option<u64>,
-    /// `conflict_term`.
-    pub term: Option<u64>,
-}

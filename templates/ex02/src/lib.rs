@@ -86,7 +86,7 @@ pub struct AppendEntriesRequest<C: Clone> {
     pub prev_log_index: LogIndex,
     /// The term of that entry.
     pub prev_log_term: Term,
-    /// All of the leader's entries after that entry.
+    /// The new entries, in order and without gaps.
     pub entries: Vec<LogEntry<C>>,
     /// The leader's commit index.
     pub leader_commit: LogIndex,

@@ -87,10 +87,10 @@ pub fn log_comparisons(setup: Setup) -> Vec<Vec<Step>> {
     ];
     let conflict = [bob.in_term(3).sends(entries(1).after(Index(1).of_term(1)).commit(1))];
     let lengths_come_before_terms = [
-        ann.in_term(4).asks_with(Index(setup.far_index).of_term(1)),
+        ann.in_term(4).asks_with(Index(setup.far_index()).of_term(1)),
         cam.in_term(4).asks_with(Index(2).of_term(3)),
         cam.in_term(5).asks_with(Index(1).of_term(1)),
-        dan.in_term(5).asks_with(Index(setup.far_index).of_term(3)),
+        dan.in_term(5).asks_with(Index(setup.far_index()).of_term(3)),
     ];
 
     vec![setup.script(&[&shorter_log_wins, &conflict, &lengths_come_before_terms])]
@@ -162,7 +162,6 @@ pub fn depositions(setup: Setup) -> Vec<Vec<Step>> {
 
     let messages = [
         ann.in_term(2).rejects(),
-        ann.in_term(2).accepts(),
         ann.in_term(2).sends(entries(0)),
         ann.in_term(2).sends(entries(0).after(Index(4).of_term(2))),
         ann.in_term(MUCH_LATER_TERM).sends(entries(0)),

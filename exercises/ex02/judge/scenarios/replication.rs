@@ -2,7 +2,7 @@
 
 use ex02_protocol::{Step, steps::*};
 
-use super::setup::{Index, SMALL_SETUP, Setup, entries};
+use super::setup::{Index, Setup, entries};
 use crate::judge::{COMMAND, NODE};
 
 /// A follower receives conflicts with equal commands, mismatches, and delayed requests.
@@ -15,7 +15,7 @@ pub fn following(setup: Setup) -> Vec<Vec<Step>> {
     let shared = Index(1).of_term(1);
     let last = setup.batch + 1;
     let new_end = Index(last).of_term(3);
-    let far_entry = Index(setup.far_index + 2).of_term(3);
+    let far_entry = Index(setup.far_index() + 2).of_term(3);
 
     let old_log = old_leader.sends(entries(last + 1));
     let late_request_cuts_the_log = old_leader.sends(entries(1));
@@ -25,8 +25,8 @@ pub fn following(setup: Setup) -> Vec<Vec<Step>> {
     let old_leader_is_followed = old_leader.sends(entries(1).after(shared));
     let heartbeat_commits_nothing = new_leader.sends(entries(0).after(new_end).commit(last));
     let commit_index_goes_back = new_leader.sends(entries(1).after(shared).commit(last + 1));
-    let prev_index_is_truncated = new_leader.sends(entries(0).after(far_entry).commit(last));
-    let leader_commit_is_truncated = new_leader.sends(entries(2).after(new_end).commit(setup.far_index));
+    let gap_is_accepted = new_leader.sends(entries(0).after(far_entry).commit(last));
+    let commit_passes_the_log = new_leader.sends(entries(2).after(new_end).commit(setup.far_index()));
 
     let requests = [
         old_log,
@@ -37,21 +37,10 @@ pub fn following(setup: Setup) -> Vec<Vec<Step>> {
         old_leader_is_followed,
         heartbeat_commits_nothing,
         commit_index_goes_back,
-        prev_index_is_truncated,
-        leader_commit_is_truncated,
+        gap_is_accepted,
+        commit_passes_the_log,
     ];
     vec![setup.script(&[&requests])]
-}
-
-/// Returns a script in which a follower receives and commits `count` entries at once, and then one
-/// more entry.
-pub fn catching_up(count: u64) -> Vec<Step> {
-    let [ann, ..] = SMALL_SETUP.peers();
-    let leader = ann.in_term(1);
-
-    let backlog = leader.sends(entries(count).commit(count));
-    let next_entry = leader.sends(entries(1).after(Index(count).of_term(1)).commit(count + 1));
-    SMALL_SETUP.script(&[&[backlog, next_entry]])
 }
 
 /// A leader inherits entries, which a majority holds before the leader adds an entry of its own.

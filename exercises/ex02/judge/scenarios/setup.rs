@@ -7,11 +7,6 @@ use ex02_protocol::{AppendRequest, Config, Entry, Position, Step, Timers, steps:
 use crate::judge::generators::{accepted_append, granted_vote, refused_vote, rejected_append};
 use crate::judge::{COMMAND, LONG_LOG, NODE};
 
-/// A term after which the next few terms overflow a byte.
-const ALMOST_U8: u64 = 253;
-const PAST_U16: u64 = 1 << 16;
-const PAST_U32: u64 = 1 << 32;
-
 /// The parameters of a scenario.
 #[derive(Clone, Copy)]
 pub struct Setup {
@@ -20,8 +15,6 @@ pub struct Setup {
     term_offset: u64,
     /// The number of entries in a batch, at least 3.
     pub batch: u64,
-    /// An index far beyond the end of the log, which a narrow integer type truncates to 0.
-    pub far_index: u64,
 }
 
 /// Small IDs and terms, and short logs.
@@ -30,10 +23,9 @@ pub const SMALL_SETUP: Setup = Setup {
     peer_ids: [2, 3, 4, 5],
     term_offset: 0,
     batch: 3,
-    far_index: PAST_U16,
 };
 
-/// Includes ID 0, IDs that are equal modulo 64 or 256, and long batches.
+/// Includes ID 0, IDs that are not consecutive, and long batches.
 pub const USUAL_SETUPS: [Setup; 3] = [
     SMALL_SETUP,
     Setup {
@@ -44,28 +36,17 @@ pub const USUAL_SETUPS: [Setup; 3] = [
     Setup {
         own_id: 7,
         peer_ids: [0, 256, 64, 3],
-        term_offset: ALMOST_U8,
+        term_offset: 40,
         batch: LONG_LOG as u64,
-        ..SMALL_SETUP
-    },
-];
-
-/// Values that can overflow a seed computation or a `u32`, which should not count as a safety
-/// violation.
-pub const EXTREME_SETUPS: [Setup; 2] = [
-    Setup {
-        peer_ids: [2, PAST_U32 + 2, PAST_U32 + 1, u64::MAX],
-        term_offset: PAST_U32 - 3,
-        far_index: PAST_U32,
-        ..SMALL_SETUP
-    },
-    Setup {
-        own_id: 1 << 40,
-        ..SMALL_SETUP
     },
 ];
 
 impl Setup {
+    /// Returns an index beyond the end of every log of a scenario.
+    pub fn far_index(self) -> u64 {
+        10 * self.batch
+    }
+
     /// Returns the four other nodes, which scenarios call Ann, Bob, Cam and Dan.
     pub fn peers(self) -> [Peer; 4] {
         let term_offset = self.term_offset;
