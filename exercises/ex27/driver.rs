@@ -1,26 +1,23 @@
 //! Executes protocol steps on the API of the exercise.
 
-mod cluster;
 mod convert;
-mod messages;
-mod node;
 
 use std::collections::HashSet;
 
-use cluster::Cluster;
-use convert::{end_of, summarize, to_append_entries, to_entry, to_role, to_snapshot};
-use ex27::{ConfigChange, MembershipManager, RaftElection, RaftLog, RequestVote, RequestVoteResponse, SnapshotManager};
+use convert::{end_of, summarize, to_append_entries, to_entry, to_snapshot};
+use ex27::{
+    ConfigChange, MembershipManager, RaftElection, RaftLog, RaftState, RequestVote, RequestVoteResponse,
+    SnapshotManager,
+};
 use ex27_protocol::{
-    AppendRequest, AppendResponse, Change, Components, Entry, History, NodeIndex, NodeSet, NodeStates, OWN_TERM, Part,
-    Position, Role, Slot, TERMS, VoteRequest, VoteResponse,
+    AppendRequest, AppendResponse, Change, Components, Entry, History, OWN_TERM, Part, Position, Role, Slot, TERMS,
+    VoteRequest, VoteResponse,
 };
 use runner::collections::VecMap;
 use runner::sorting::sort;
 
 /// The ID of the node that owns the single election.
 const NODE_ID: u64 = 1;
-/// The most nodes in a simulated cluster.
-const MAX_CLUSTER_SIZE: u8 = 5;
 /// The state in the snapshots of the step `compact`.
 const STATE: [u8; 1] = [7];
 
@@ -33,7 +30,6 @@ pub struct Driver {
     terms: VecMap<Slot, u64>,
     managers: VecMap<Slot, SnapshotManager>,
     members: Option<MembershipManager>,
-    cluster: Option<Cluster>,
 }
 
 /// Returns the log in `slot`, which is created on first use.
@@ -58,28 +54,18 @@ impl Driver {
         self.members.as_mut().map(step).unwrap_or_default()
     }
 
-    /// Runs `step` on the cluster, and returns the states of the nodes that took part.
-    fn on_cluster(&mut self, step: impl FnOnce(&mut Cluster)) -> NodeStates {
-        let Some(cluster) = &mut self.cluster else {
-            return NodeStates::default();
-        };
-        step(cluster);
-        cluster.take_involved_states()
-    }
-
     fn log(&mut self, slot: Slot) -> &mut RaftLog {
         log_in(&mut self.logs, slot)
     }
 
-    /// Raises the term of the log's owner to at least `term`. Returns the owner's previous term.
+    /// Raises the term of the log's owner to at least `term`. Returns the owner's new term.
     fn raise_term(&mut self, slot: Slot, term: u64) -> u64 {
         let own_term = self.terms.entry(slot).or_default();
-        let previous_term = *own_term;
-        *own_term = previous_term.max(term);
-        previous_term
+        *own_term = term.max(*own_term);
+        *own_term
     }
 
-    /// Delivers a request to a log, with the highest earlier term as `current_term`.
+    /// Delivers a request to a log, whose owner first adopts a higher term.
     fn receive(&mut self, slot: Slot, request: &AppendRequest) -> AppendResponse {
         let current_term = self.raise_term(slot, request.term);
         let request = to_append_entries(request);
@@ -137,38 +123,25 @@ impl Components for Driver {
         self.on_election(|node| node.handle_vote_response(from, &response))
     }
 
-    fn observe_term(&mut self, term: u64) {
-        self.on_election(|node| node.observe_term(term));
-    }
-
-    fn observe_leader(&mut self, term: u64) -> bool {
-        self.on_election(|node| node.observe_leader(term))
-    }
-
     fn role(&mut self) -> Role {
-        self.on_election(|node| to_role(node.state()))
+        self.on_election(|node| match node.state() {
+            RaftState::Candidate => Role::Candidate,
+            RaftState::Leader => Role::Leader,
+            _ => Role::Follower,
+        })
     }
 
     fn current_term(&mut self) -> u64 {
         self.on_election(|node| node.current_term())
     }
 
-    fn timeout(&mut self) -> u64 {
-        let timeout = self.on_election(|node| node.election_timeout());
-        u64::try_from(timeout.as_micros()).unwrap_or(u64::MAX)
-    }
-
     fn replicate(&mut self, slot: Slot, part: Part) -> AppendResponse {
         self.receive(slot, &History::of(slot).request(part))
     }
 
-    fn forge(&mut self, slot: Slot, prev: Position, indices: Vec<u64>) -> AppendResponse {
-        self.receive(slot, &AppendRequest::forged(prev, &indices))
-    }
-
     fn write(&mut self, slot: Slot, value: u8) -> u64 {
-        let previous_term = self.raise_term(slot, OWN_TERM);
-        self.log(slot).append(previous_term.max(OWN_TERM), vec![value])
+        let term = self.raise_term(slot, OWN_TERM);
+        self.log(slot).append(term, vec![value])
     }
 
     fn entries(&mut self, slot: Slot) -> Vec<Entry> {
@@ -179,11 +152,7 @@ impl Components for Driver {
         self.log(slot).commit_index()
     }
 
-    fn apply(&mut self, slot: Slot) -> Vec<Entry> {
-        self.log(slot).apply_committed().iter().map(to_entry).collect()
-    }
-
-    fn compact(&mut self, slot: Slot) -> Option<Position> {
+    fn compact(&mut self, slot: Slot) {
         let log = log_in(&mut self.logs, slot);
         let manager = manager_in(&mut self.managers, slot);
 
@@ -192,7 +161,6 @@ impl Components for Driver {
         if is_all_committed {
             manager.create_snapshot(log, STATE.to_vec());
         }
-        manager.snapshot().map(end_of)
     }
 
     fn restore(&mut self, slot: Slot, term: u64, index: u64) {
@@ -223,10 +191,6 @@ impl Components for Driver {
 
     fn install_snapshot(&mut self, slot: Slot, snapshot: Entry) {
         manager_in(&mut self.managers, slot).install_snapshot(to_snapshot(snapshot));
-    }
-
-    fn restore_snapshot(&mut self, slot: Slot, snapshot: Entry) {
-        self.log(slot).restore(&to_snapshot(snapshot));
     }
 
     fn kept_snapshot(&mut self, slot: Slot) -> Option<Entry> {
@@ -262,33 +226,5 @@ impl Components for Driver {
 
     fn joint_consensus(&mut self) -> bool {
         self.on_members(|members| members.joint_consensus())
-    }
-
-    fn new_cluster(&mut self, size: u8) {
-        self.cluster = Some(Cluster::new(size.clamp(1, MAX_CLUSTER_SIZE)));
-    }
-
-    fn campaign(&mut self, node: NodeIndex, reach: NodeSet) -> NodeStates {
-        self.on_cluster(|cluster| cluster.campaign(cluster.index_of(node), reach))
-    }
-
-    fn propose(&mut self, node: NodeIndex, reach: NodeSet) -> NodeStates {
-        self.on_cluster(|cluster| cluster.propose(cluster.index_of(node), reach))
-    }
-
-    fn send_heartbeat(&mut self, node: NodeIndex, reach: NodeSet) -> NodeStates {
-        self.on_cluster(|cluster| cluster.replicate(cluster.index_of(node), reach))
-    }
-
-    fn take_snapshot(&mut self, node: NodeIndex) -> NodeStates {
-        self.on_cluster(|cluster| cluster.take_snapshot(cluster.index_of(node)))
-    }
-
-    fn redeliver(&mut self, from: NodeIndex, to: NodeIndex, age: u8) -> NodeStates {
-        self.on_cluster(|cluster| cluster.redeliver(cluster.index_of(from), cluster.index_of(to), age))
-    }
-
-    fn stabilize(&mut self, reach: NodeSet) -> NodeStates {
-        self.on_cluster(|cluster| cluster.stabilize(reach))
     }
 }

@@ -1,29 +1,23 @@
-//! The protocol of EX27: calls to single components, and events in a simulated cluster.
+//! The protocol of EX27: calls to single components.
 //!
 //! The components are independent, so a missing method affects only the checks that call the
 //! method. The single election belongs to node 1. Generated requests to a log come from a
-//! [`History`], which keeps any sequence of requests consistent with Raft. Steps on an election, a
-//! membership or a cluster do nothing until the component is created, so shrinking keeps the
-//! set-up.
-//!
-//! A cluster step is an action of one node and its exchange of messages with the nodes that it
-//! reaches. The network records every request and may deliver the request again later.
+//! [`History`], which keeps any sequence of requests consistent with Raft. Steps on an election or
+//! a membership do nothing until the component is created, so shrinking keeps the set-up.
 
 // This file is a crate root; the inline module places its parts in `protocol/`.
 mod protocol {
-    pub mod cluster;
     pub mod history;
     pub mod lines;
     pub mod messages;
 }
 
-pub use protocol::cluster::{NodeIndex, NodeSet, NodeState, NodeStates, Role, members, node_name};
 pub use protocol::history::{HISTORIES, History, LONG, LONG_ENTRIES, OWN_TERM, Part, Slot, TERMS};
 use protocol::lines;
-pub use protocol::messages::{AppendRequest, AppendResponse, Change, Entry, Position, VoteRequest, VoteResponse};
+pub use protocol::messages::{AppendRequest, AppendResponse, Change, Entry, Position, Role, VoteRequest, VoteResponse};
 
 runner::protocol! {
-    /// Elections, logs, snapshots, memberships, and a cluster.
+    /// Elections, logs, snapshots and memberships.
     pub trait Components {
         /// Creates the election of node 1 in a cluster of `size` nodes.
         fn new_node(size: u16) => "let mut node1 = RaftElection::new(1, {size});";
@@ -39,24 +33,14 @@ runner::protocol! {
         fn vote_response(from: u64, term: u64, granted: bool) -> bool => {
             lines::vote_response(*from, *term, *granted)
         };
-        /// Reports a term seen in a message.
-        fn observe_term(term: u64) => "node1.observe_term({term});";
-        /// Reports a message from the leader of `term`.
-        fn observe_leader(term: u64) -> bool => "node1.observe_leader({term})";
         /// Returns the node's role.
         fn role() -> Role => "node1.state()";
         /// Returns the node's term.
         fn current_term() -> u64 => "node1.current_term()";
-        /// Returns the election timeout, in microseconds.
-        fn timeout() -> u64 => "node1.election_timeout()";
 
         /// Delivers part of a leader's log in the slot's [`History`].
         fn replicate(slot: Slot, part: Part) -> AppendResponse => {
             lines::append_entries(*slot, &History::of(*slot).request(*part))
-        };
-        /// Delivers a possibly invalid request. See [`AppendRequest::forged`].
-        fn forge(slot: Slot, prev: Position, indices: Vec<u64>) -> AppendResponse => {
-            lines::append_entries(*slot, &AppendRequest::forged(*prev, indices))
         };
         /// Appends a command as the leader of [`OWN_TERM`]. Returns the command's index.
         fn write(slot: Slot, value: u8) -> u64 => { format!("log{slot}.append({OWN_TERM}, vec![{value}])") };
@@ -64,11 +48,9 @@ runner::protocol! {
         fn entries(slot: Slot) -> Vec<Entry> => "log{slot}.entries()";
         /// Returns the commit index.
         fn commit_index(slot: Slot) -> u64 => "log{slot}.commit_index()";
-        /// Applies the newly committed entries.
-        fn apply(slot: Slot) -> Vec<Entry> => "log{slot}.apply_committed()";
-        /// Compacts the log if all its entries are committed. Returns the end of the newest snapshot.
-        fn compact(slot: Slot) -> Option<Position> => {
-            format!("/* if all is committed */ snapshots{slot}.create_snapshot(&mut log{slot}, state)")
+        /// Compacts the log if all its entries are committed.
+        fn compact(slot: Slot) => {
+            format!("/* if all is committed */ snapshots{slot}.create_snapshot(&mut log{slot}, state);")
         };
         /// Restores a snapshot of the leader of `term`, if that leader has committed any entry.
         fn restore(slot: Slot, term: u64, index: u64) => {
@@ -91,8 +73,6 @@ runner::protocol! {
         fn install_snapshot(slot: Slot, snapshot: Entry) => {
             format!("snapshots{slot}.install_snapshot({});", lines::snapshot(snapshot))
         };
-        /// Gives an explicit snapshot to the log.
-        fn restore_snapshot(slot: Slot, snapshot: Entry) => { lines::restore(*slot, Some(*snapshot)) };
         /// Returns the manager's snapshot.
         fn kept_snapshot(slot: Slot) -> Option<Entry> => "snapshots{slot}.snapshot()";
 
@@ -109,29 +89,6 @@ runner::protocol! {
         /// Returns whether a change is in progress.
         fn joint_consensus() -> bool => "members.joint_consensus()";
 
-        /// Creates a cluster of one to five nodes.
-        fn new_cluster(size: u8) => "// a new cluster of {size} nodes: n1 to n{size}, with IDs 1 to {size}";
-        /// A node stands for election, unless it leads, and sends a heartbeat if it wins.
-        fn campaign(node: NodeIndex, reach: NodeSet) -> NodeStates => {
-            lines::action(*node, "stands for election", *reach)
-        };
-        /// A node takes a command and replicates it, if the node leads. Commands are 1, 2 and so on.
-        fn propose(node: NodeIndex, reach: NodeSet) -> NodeStates => {
-            lines::action(*node, "takes a command if it leads", *reach)
-        };
-        /// A node sends a heartbeat, if it leads.
-        fn send_heartbeat(node: NodeIndex, reach: NodeSet) -> NodeStates => {
-            lines::action(*node, "sends a heartbeat if it leads", *reach)
-        };
-        /// A node makes a snapshot of its state, if its whole log is committed.
-        fn take_snapshot(node: NodeIndex) -> NodeStates => {
-            format!("// {} makes a snapshot if its whole log is committed", node_name(*node))
-        };
-        /// Delivers a recorded request, late or again. `age` is the number of newer requests.
-        fn redeliver(from: NodeIndex, to: NodeIndex, age: u8) -> NodeStates => { lines::redeliver(*from, *to, *age) };
-        /// Runs the schedule of R17 among connected nodes: heartbeats of old leaders, up to three
-        /// candidacies per node, then a new command and three rounds of heartbeats.
-        fn stabilize(reach: NodeSet) -> NodeStates => { lines::stabilize(*reach) };
     }
     setup = default_logs;
 }

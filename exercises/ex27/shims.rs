@@ -4,21 +4,22 @@
 
 impl RaftElection {
     pub fn state(&self) -> crate::RaftState {
-        self.state.clone()
+        // The text does not define `RaftState`, so the type may lack `Clone`.
+        match self.state {
+            crate::RaftState::Candidate => crate::RaftState::Candidate,
+            crate::RaftState::Leader => crate::RaftState::Leader,
+            _ => crate::RaftState::Follower,
+        }
     }
 
     pub fn current_term(&self) -> u64 {
         self.current_term
     }
-
-    pub fn election_timeout(&self) -> std::time::Duration {
-        self.election_timeout
-    }
 }
 
 impl RaftLog {
-    pub fn entries(&self) -> &[crate::LogEntry] {
-        &self.entries
+    pub fn entries(&self) -> Vec<crate::LogEntry> {
+        self.entries.iter().cloned().collect()
     }
 
     pub fn commit_index(&self) -> u64 {

@@ -5,13 +5,13 @@ use runner::Work;
 
 runner::workloads! { replication }
 
-/// Appends `size` commands and replicates each in its own request. Returns the last matched index.
+/// Appends `size` commands and replicates each in its own request. Returns the number of successes.
 fn replication(size: usize) -> Work {
     runner::work(move || {
         let mut leader = RaftLog::new();
         let mut follower = RaftLog::new();
 
-        let mut matched = 0;
+        let mut successes = 0;
         for prev in 0..size as u64 {
             let index = leader.append(1, vec![1]);
             let request = AppendEntries {
@@ -26,8 +26,8 @@ fn replication(size: usize) -> Work {
                 }],
                 leader_commit: prev,
             };
-            matched = follower.handle_append_entries(&request, 1).match_index.unwrap_or(0);
+            successes += u64::from(follower.handle_append_entries(&request, 1).success);
         }
-        matched
+        successes
     })
 }

@@ -1,18 +1,10 @@
 //! Converts between the types of the exercise and the plain data of the protocol.
 
-use ex27::{AppendEntries, LogEntry, RaftState, Snapshot};
-use ex27_protocol::{AppendRequest, Entry, Position, Role};
+use ex27::{AppendEntries, LogEntry, Snapshot};
+use ex27_protocol::{AppendRequest, Entry, Position};
 
 /// The ID of the leader that sends requests to a single log.
 const LEADER_ID: u64 = 2;
-
-pub(super) fn to_role(state: RaftState) -> Role {
-    match state {
-        RaftState::Follower => Role::Follower,
-        RaftState::Candidate => Role::Candidate,
-        RaftState::Leader => Role::Leader,
-    }
-}
 
 /// Describes `bytes` by their length and by the byte that they repeat, which is 0 if they differ.
 pub(super) fn summarize(position: Position, bytes: &[u8]) -> Entry {

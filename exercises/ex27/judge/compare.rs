@@ -18,37 +18,24 @@ pub enum Aspect {
     Vote,
     /// The term in the response to a candidate.
     VoterTerm,
-    /// The result of `observe_leader`.
-    LeaderAccepted,
+    /// The result of `handle_vote_response`.
+    Victory,
 
     /// Whether an `AppendEntries` succeeds.
     Success,
     /// The term in the response to a leader.
     FollowerTerm,
-    /// The `match_index` after a success.
+    /// Whether the `match_index` of a success covers the request. The model gives the upper bound.
     MatchIndex,
     /// The index that `append` returns.
     NewIndex,
     Entries,
     CommitIndex,
-    /// The entries that `apply_committed` returns.
-    Applied,
     /// The snapshot that the manager holds.
     KeptSnapshot,
 
     Quorum,
 }
-
-/// All aspects of a log and its snapshots, except the term of a response.
-pub const WHOLE_LOG: &[Aspect] = &[
-    Aspect::Success,
-    Aspect::MatchIndex,
-    Aspect::NewIndex,
-    Aspect::Entries,
-    Aspect::CommitIndex,
-    Aspect::Applied,
-    Aspect::KeptSnapshot,
-];
 
 impl Aspect {
     /// Returns whether two responses to the same step differ in this aspect.
@@ -57,7 +44,7 @@ impl Aspect {
             return match self {
                 Self::Success => actual.success != expected.success,
                 Self::FollowerTerm => actual.term != expected.term,
-                Self::MatchIndex => actual.success && expected.success && actual.match_index != expected.match_index,
+                Self::MatchIndex => actual.success && expected.success && actual.match_index < expected.match_index,
                 _ => false,
             };
         }
@@ -80,11 +67,10 @@ impl Aspect {
             (Self::VoteRequest, Response::start_election(_))
                 | (Self::Role, Response::role(_))
                 | (Self::CurrentTerm, Response::current_term(_))
-                | (Self::LeaderAccepted, Response::observe_leader(_))
+                | (Self::Victory, Response::vote_response(_))
                 | (Self::NewIndex, Response::write(_) | Response::append(_))
                 | (Self::Entries, Response::entries(_))
                 | (Self::CommitIndex, Response::commit_index(_))
-                | (Self::Applied, Response::apply(_))
                 | (Self::KeptSnapshot, Response::kept_snapshot(_))
                 | (Self::Quorum, Response::has_quorum(_))
         )
@@ -119,7 +105,7 @@ fn describe_difference(case: &Case<'_>, at: usize, actual: &Response) -> Violati
 /// Returns the log's answer, if the step has delivered an `AppendEntries`.
 pub fn append_response(response: &Response) -> Option<&AppendResponse> {
     match response {
-        Response::replicate(answer) | Response::forge(answer) | Response::deliver(answer) => Some(answer),
+        Response::replicate(answer) | Response::deliver(answer) => Some(answer),
         _ => None,
     }
 }

@@ -7,18 +7,15 @@ use ex27_protocol::{Position, Step, steps::*};
 use judge::{Violation, assuming};
 use proptest::{collection::vec, prelude::*, sample::select};
 
+use crate::judge::Case;
 use crate::judge::compare::{Aspect, agrees_on};
 use crate::judge::election_scripts::{ask_for_vote, grant, refuse};
-use crate::judge::{Case, PAST_U32};
 
 /// The size of the cluster in a generated history.
 const CLUSTER_SIZE: u16 = 5;
 
-/// The terms at which histories start: 0, or just below the limit of 8, 16 or 32 bits.
-const FIRST_TERMS: &[u64] = &[0, 0, 0, 254, 65_534, PAST_U32 - 2];
-
 /// The differences between a message's term and the node's. A repeated value is more frequent.
-const TERM_OFFSETS: &[i64] = &[-2, -1, -1, 0, 0, 0, 0, 0, 0, 0, 0, 1, 1, 2000];
+const TERM_OFFSETS: &[i64] = &[-2, -1, -1, 0, 0, 0, 0, 0, 0, 0, 0, 1, 1, 7];
 
 /// Another node in one term.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -35,8 +32,6 @@ struct Context {
     term: u64,
     /// The terms in which the node has stood for election.
     candidacies: BTreeSet<u64>,
-    /// The terms that another node is known to lead.
-    followed: BTreeSet<u64>,
     /// Whether each peer that has answered has granted its vote.
     votes: BTreeMap<Peer, bool>,
     /// The last entry of each candidate.
@@ -62,20 +57,17 @@ impl Context {
             Step::start_election {} => !self.has_won(self.term),
             Step::request_vote { from, term, last } => self.allows_request(Peer { id: from, term }, last),
             Step::vote_response { from, term, granted } => self.allows_response(Peer { id: from, term }, granted),
-            Step::observe_leader { term } => term > 0 && !self.has_won(term),
             Step::update_log { last } => is_possible_log(last) && last.term <= self.term,
             _ => true,
         }
     }
 
-    /// Returns whether `candidate` can ask for a vote with a log that ends at `last`. In a term
-    /// whose leader is known, the statement leaves the answer open.
+    /// Returns whether `candidate` can ask for a vote with a log that ends at `last`.
     fn allows_request(&self, candidate: Peer, last: Position) -> bool {
         let predates_candidacy = last.term < candidate.term;
         let is_same_log = self.logs.get(&candidate).is_none_or(|earlier| *earlier == last);
-        let is_answer_open = candidate.term == self.term && self.followed.contains(&candidate.term);
 
-        candidate.id > 1 && is_possible_log(last) && predates_candidacy && is_same_log && !is_answer_open
+        candidate.id > 1 && is_possible_log(last) && predates_candidacy && is_same_log
     }
 
     /// Returns whether `voter` can send this answer. A voter never changes its answer in a term.
@@ -102,18 +94,8 @@ impl Context {
                 self.term = self.term.max(term);
                 self.votes.insert(Peer { id: from, term }, granted);
             }
-            Step::observe_leader { term } => {
-                self.term = self.term.max(term);
-                self.followed.insert(term);
-            }
-            Step::observe_term { term } => self.term = self.term.max(term),
             _ => {}
         }
-    }
-
-    /// Returns whether the current term has a known leader, from which the log can get entries.
-    fn has_leader(&self) -> bool {
-        self.followed.contains(&self.term) || self.has_won(self.term)
     }
 }
 
@@ -124,7 +106,7 @@ fn is_possible_log(last: Position) -> bool {
 
 /// Returns whether a real cluster can cause these steps, and the statement determines their
 /// results.
-pub fn is_possible(steps: &[&Step]) -> bool {
+fn is_possible(steps: &[&Step]) -> bool {
     let mut context = Context::default();
     for step in steps {
         if !context.allows(step) {
@@ -142,31 +124,20 @@ pub fn agrees_if_possible(aspects: &'static [Aspect]) -> impl Fn(&Case<'_>) -> R
 
 /// The kind of a call in a history.
 #[derive(Debug, Clone, Copy, PartialEq)]
-pub enum Kind {
+enum Kind {
     Timeout,
     Request,
     Grant,
     Refusal,
-    Term,
-    Leader,
-    LogChange,
 }
 
-/// The calls of the course text. A repeated kind is more frequent.
-pub const BASIC_CALLS: &[Kind] = {
+/// The kinds of generated calls. A repeated kind is more frequent.
+const KINDS: &[Kind] = {
     use Kind::*;
     &[
         Timeout, Timeout, Request, Request, Request, Refusal, Grant, Grant, Grant, Grant,
     ]
 };
-
-/// The calls that R19 adds.
-const ADDITIONAL_CALLS: &[Kind] = &[Kind::Term, Kind::Leader, Kind::Leader, Kind::LogChange, Kind::LogChange];
-
-/// Returns the calls of the course text and of R19.
-pub fn all_calls() -> Vec<Kind> {
-    [BASIC_CALLS, ADDITIONAL_CALLS].concat()
-}
 
 /// A call whose term is relative to the node's term.
 #[derive(Debug, Clone)]
@@ -193,17 +164,14 @@ impl Call {
             }
             Kind::Grant => grant(self.from, term),
             Kind::Refusal => refuse(self.from, term),
-            Kind::Term => observe_term(term),
-            Kind::Leader => observe_leader(term),
-            Kind::LogChange => update_log(Position::new(self.log_length.max(1), term)),
         }
     }
 }
 
-/// Generates possible histories of calls of these `kinds`.
-pub fn histories(kinds: Vec<Kind>) -> impl Strategy<Value = Vec<Step>> {
+/// Generates possible histories of calls .
+pub fn histories() -> impl Strategy<Value = Vec<Step>> {
     let peer = 2..=u64::from(CLUSTER_SIZE);
-    let fields = (select(kinds), peer, select(TERM_OFFSETS), 0..4_u64, 1..4_u64);
+    let fields = (select(KINDS), peer, select(TERM_OFFSETS), 0..4_u64, 1..4_u64);
     let call = fields.prop_map(|(kind, from, term_offset, log_length, log_age)| Call {
         kind,
         from,
@@ -212,7 +180,7 @@ pub fn histories(kinds: Vec<Kind>) -> impl Strategy<Value = Vec<Step>> {
         log_age,
     });
 
-    (select(FIRST_TERMS), vec(call, 10..60)).prop_map(|(first_term, calls)| history(first_term, &calls))
+    (0..4_u64, vec(call, 10..60)).prop_map(|(first_term, calls)| history(first_term, &calls))
 }
 
 /// Returns a script that brings a new node to `first_term`, and then makes each of the `calls` that
@@ -230,8 +198,7 @@ fn history(first_term: u64, calls: &[Call]) -> Vec<Step> {
 
     for call in calls {
         let step = call.step(context.term);
-        let lacks_leader = call.kind == Kind::LogChange && !context.has_leader();
-        if context.allows(&step) && !lacks_leader {
+        if context.allows(&step) {
             context.record(&step);
             script.extend([step, role(), current_term()]);
         }

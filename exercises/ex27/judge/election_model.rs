@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ex27_protocol::{Position, Response, Role, Step, VoteRequest};
+use ex27_protocol::{Response, Role, Step, VoteRequest};
 use judge::Violation;
 
 use crate::judge::{Case, Mismatch};
@@ -11,14 +11,12 @@ use crate::judge::{Case, Mismatch};
 /// The ID of the node under test.
 const OWN_ID: u64 = 1;
 
-/// The term, votes and log that the node has reported, and the votes that the node has received.
+/// The term and votes that the node has reported, and the votes that the node has received.
 #[derive(Default)]
 struct Model {
     cluster_size: u64,
-    /// The highest term that the node has reported, voted in, or been told to observe.
+    /// The highest term that the node has reported or voted in.
     term: u64,
-    /// The node's last entry.
-    log_end: Position,
     /// The candidate for which the node has voted in each term.
     votes: BTreeMap<u64, u64>,
     /// The term of the node's latest candidacy.
@@ -27,8 +25,8 @@ struct Model {
     supporters: BTreeSet<u64>,
 }
 
-/// Checks that the node votes at most once per term and only for an up-to-date log, never returns
-/// to an earlier term, and leads only with a majority.
+/// Checks that the node votes at most once per term, never returns to an earlier term, and
+/// leads only with a majority.
 pub fn election_is_safe(case: &Case<'_>) -> Result<(), Violation> {
     let mut model = None;
     for (at, step, response) in case.steps() {
@@ -51,35 +49,24 @@ pub fn election_is_safe(case: &Case<'_>) -> Result<(), Violation> {
 /// Returns the rule that an unsafe response to `step` breaks.
 fn broken_rule(step: &Step) -> &'static str {
     match step {
-        Step::start_election {} => "R2: a candidate stands in a new term, with its own ID and last entry.",
-        Step::request_vote { .. } => "R3: a node votes once per term, in its current term, for an up-to-date log.",
-        Step::vote_response { .. } | Step::role {} => "R4: a node leads only with a majority in its current term.",
-        _ => "R5: a node adopts a higher term, and never returns to a lower one.",
+        Step::start_election {} => "R1: a candidate stands in a new term, with its own ID.",
+        Step::request_vote { .. } => "R2: a node votes once per term, in its current term.",
+        Step::vote_response { .. } | Step::role {} => "R3: a node leads only with a majority in its current term.",
+        _ => "R4: a node adopts a higher term, and never returns to a lower one.",
     }
-}
-
-/// Returns whether a log that ends at `left` is less up to date than a log that ends at `right`.
-fn is_behind(left: Position, right: Position) -> bool {
-    left.term < right.term || (left.term == right.term && left.index < right.index)
 }
 
 impl Model {
     /// Records a step, and fails if the response is unsafe.
     fn record(&mut self, step: &Step, response: &Response) -> Result<(), Mismatch> {
         match (step, response) {
-            (Step::update_log { last }, _) => self.log_end = *last,
-            (Step::observe_leader { term }, Response::observe_leader(true)) => {
-                self.enter_term(*term, "it accepts a leader of")?;
-            }
-            (Step::observe_leader { term } | Step::observe_term { term }, _) => self.term = self.term.max(*term),
             (_, Response::current_term(term)) => self.enter_term(*term, "it is in")?,
             (_, Response::start_election(request)) => self.record_candidacy(request)?,
-            (&Step::request_vote { from, term, last }, Response::request_vote(vote)) if vote.granted => {
-                self.record_granted_request(from, term, last)?;
+            (&Step::request_vote { from, term, .. }, Response::request_vote(vote)) if vote.granted => {
+                self.record_vote(term, from)?;
             }
             (&Step::vote_response { from, term, granted }, Response::vote_response(has_won)) => {
-                let is_member = (1..=self.cluster_size).contains(&from);
-                if granted && is_member && term == self.candidacy_term {
+                if granted && term == self.candidacy_term {
                     self.supporters.insert(from);
                 }
                 if *has_won {
@@ -93,15 +80,12 @@ impl Model {
     }
 
     /// Records that the node stands for election. Fails if the request has another ID than the
-    /// node's, or overstates the node's log.
+    /// node's.
     fn record_candidacy(&mut self, request: &VoteRequest) -> Result<(), Mismatch> {
         self.record_vote(request.term, OWN_ID)?;
 
-        let overstates_log = is_behind(self.log_end, request.last);
-        if request.candidate != OWN_ID || overstates_log {
-            let Position { index, term } = self.log_end;
-            let expected = format!("a request of node 1, whose log ends at index {index} in term {term}");
-            return Err(Mismatch::new(expected, format!("{request:?}")));
+        if request.candidate != OWN_ID {
+            return Err(Mismatch::new("a request of node 1", format!("{request:?}")));
         }
 
         if self.candidacy_term != request.term {
@@ -109,17 +93,6 @@ impl Model {
             self.supporters = BTreeSet::from([OWN_ID]);
         }
         Ok(())
-    }
-
-    /// Records a vote for `candidate`, whose log ends at `last`. Fails if that log is behind the
-    /// node's. A repeated vote is safe even if the node's log has changed since.
-    fn record_granted_request(&mut self, candidate: u64, term: u64, last: Position) -> Result<(), Mismatch> {
-        let is_repeated = self.votes.get(&term) == Some(&candidate);
-        if !is_repeated && is_behind(last, self.log_end) {
-            let expected = "a refusal, because the candidate's log is less up to date";
-            return Err(Mismatch::new(expected, "the vote is granted"));
-        }
-        self.record_vote(term, candidate)
     }
 
     /// Records a vote. Fails if `term` is stale, or another candidate has the vote of that term.

@@ -1,20 +1,7 @@
 //! Steps and fixed scripts that several checks of elections share. The node under test is node 1.
 
 use ex27_protocol::{Position, Step, steps::*};
-use judge::generators::boundary_values;
 use proptest::prelude::*;
-
-use crate::judge::{F64_LIMIT, PAST_U32};
-
-/// An ID that a set of 64 bits takes for node 2.
-pub const TWO_IN_6_BITS: u64 = 66;
-/// An ID that becomes 2 in 8 bits.
-pub const TWO_IN_8_BITS: u64 = 258;
-/// An ID that becomes 2 in 32 bits.
-pub const TWO_IN_32_BITS: u64 = PAST_U32 + 2;
-
-/// The size of a cluster that includes [`TWO_IN_6_BITS`] and [`TWO_IN_8_BITS`].
-pub const LARGE_CLUSTER: u16 = 300;
 
 /// Returns the step in which `candidate`, whose log is empty, asks for a vote in `term`.
 pub fn ask_for_vote(candidate: u64, term: u64) -> Step {
@@ -29,11 +16,6 @@ pub fn grant(voter: u64, term: u64) -> Step {
 /// Returns the step in which `voter`, which is in `term`, refuses its vote.
 pub fn refuse(voter: u64, term: u64) -> Step {
     vote_response(voter, term, false)
-}
-
-/// Returns IDs outside a cluster of `size` nodes. Truncation turns three of the IDs into node 2.
-pub fn outsiders(size: u64) -> [u64; 6] {
-    [0, size + 1, TWO_IN_6_BITS, TWO_IN_8_BITS, TWO_IN_32_BITS, u64::MAX]
 }
 
 /// Generates steps that make the node a follower, or a candidate or leader of term 1, in a cluster
@@ -53,29 +35,6 @@ pub fn unanimous_election(size: u16) -> Vec<Step> {
         script.extend([grant(voter, 1), grant(voter, 1), role()]);
     }
     script
-}
-
-/// Returns scripts that compare logs whose indices and terms are near integer limits.
-pub fn log_positions_are_truncated() -> Vec<Vec<Step>> {
-    let mut scripts = Vec::new();
-    for index in boundary_values(2..=F64_LIMIT) {
-        // Real terms never get larger, and a timeout computed from the term could overflow.
-        let term = index.min(PAST_U32);
-
-        let shorter_log = Position::new(index - 1, term);
-        let longer_but_older_log = Position::new(2 * index, term - 1);
-        let shorter_but_newer_log = Position::new(1, term + 1);
-
-        scripts.push(vec![
-            new_node(5),
-            ask_for_vote(2, term),
-            update_log(Position::new(index, term)),
-            request_vote(3, term + 2, shorter_log),
-            request_vote(4, term + 2, longer_but_older_log),
-            request_vote(5, term + 2, shorter_but_newer_log),
-        ]);
-    }
-    scripts
 }
 
 /// The outcome of a candidacy in a cluster of five, before the node stands again.

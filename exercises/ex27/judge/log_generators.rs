@@ -1,9 +1,7 @@
-//! Generates requests and snapshots from the [`History`] of a slot. The requests come from
+//! Generates requests from the [`History`] of a slot. The requests come from
 //! successive leaders, in any order.
 
 use ex27_protocol::{HISTORIES, History, Part, Slot, Step, TERMS, steps::*};
-use judge::generators::swarm;
-use proptest::bool::weighted;
 use proptest::{collection::vec, prelude::*};
 
 /// A number of entries, or a commit index, that stands for the whole log of a short history.
@@ -18,7 +16,6 @@ pub const NO_QUERIES: Queries = |_| Vec::new();
 pub const READ_ENTRIES: Queries = |slot| vec![entries(slot)];
 pub const READ_COMMIT: Queries = |slot| vec![commit_index(slot)];
 pub const READ_LOG: Queries = |slot| vec![entries(slot), commit_index(slot)];
-pub const APPLY: Queries = |slot| vec![apply(slot)];
 
 /// Generates a slot. Each slot has its own history of leaders and entries.
 pub fn any_slot() -> impl Strategy<Value = Slot> {
@@ -61,34 +58,4 @@ pub fn compact_committed_log(slot: Slot, term: u64) -> Vec<Step> {
     let committed = History::of(slot).committed(term);
     let part = Part::of_term(term).sending(committed).committing(WHOLE);
     vec![replicate(slot, part), compact(slot)]
-}
-
-/// Generates requests, received snapshots and compactions, most of them followed by `queries`.
-pub fn requests_and_snapshots(queries: Queries) -> impl Strategy<Value = Vec<Step>> {
-    any_slot().prop_flat_map(move |slot| snapshot_events(slot, queries))
-}
-
-/// Generates the scripts of [`requests_and_snapshots`] for one slot.
-fn snapshot_events(slot: Slot, queries: Queries) -> impl Strategy<Value = Vec<Step>> {
-    const MAX_EVENTS: usize = 12;
-
-    let append = request(slot, WHOLE).prop_map(|step| vec![step]);
-    let restoration = (1..=TERMS, 1..WHOLE).prop_map(move |(term, index)| vec![restore(slot, term, index)]);
-    let compaction = (1..=TERMS).prop_map(move |term| compact_committed_log(slot, term));
-    let weighted_events = vec![(3, append.boxed()), (2, restoration.boxed()), (1, compaction.boxed())];
-
-    // Skipping some queries leaves entries committed but not applied.
-    let query_flags = vec(weighted(0.7), MAX_EVENTS);
-
-    (swarm(weighted_events, 2..MAX_EVENTS), query_flags).prop_map(move |(events, query_flags)| {
-        let mut script = Vec::new();
-        for (event, is_queried) in events.into_iter().zip(query_flags) {
-            script.extend(event);
-            if is_queried {
-                script.extend(queries(slot));
-            }
-        }
-        script.extend(queries(slot));
-        script
-    })
 }

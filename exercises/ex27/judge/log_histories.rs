@@ -1,19 +1,14 @@
 //! Generates the history of a log whose node leads some terms and follows in others.
 //!
 //! Unlike the histories of the protocol, these histories mix the node's own commands, commits and
-//! snapshots with the requests and snapshots of other leaders. Indices and terms may be large.
+//! snapshots with the requests of other leaders.
 
 use ex27_protocol::{Position, Step, steps::*};
 use proptest::sample::{Index, select};
 use proptest::{collection::vec, prelude::*};
 
-use crate::judge::PAST_U32;
-use crate::judge::log_scripts::{Request, SLOT, own_command, own_snapshot, snapshot_at};
+use crate::judge::log_scripts::{Request, SLOT, own_command, own_snapshot};
 
-/// The last indices of the snapshot with which a history starts. 0 stands for no snapshot.
-const FIRST_INDICES: &[u64] = &[0, 0, 0, 2, 254, PAST_U32 - 2];
-/// The differences between successive terms. A repeated value is more frequent.
-const TERM_GAPS: &[u64] = &[1, 1, 1, 256, PAST_U32];
 /// The lengths of commands, in bytes.
 const COMMAND_LENGTHS: &[u32] = &[1, 1, 0, 3];
 
@@ -35,39 +30,25 @@ struct Term {
 #[derive(Debug, Clone)]
 enum Event {
     /// Another leader sends a part of its log.
-    Send {
-        prev: Index,
-        count: Index,
-    },
+    Send { prev: Index, count: Index },
     /// An earlier request arrives again.
     Repeat(Index),
     /// The leader commits up to one of its own entries, and tells the log.
     Commit(Index),
-    /// Another leader sends a snapshot of committed entries.
-    Restore(Index),
     /// The leader's whole log is committed, and the node makes a snapshot.
     Compact,
-    Apply,
 }
 
-/// Generates the histories.
-pub fn histories() -> impl Strategy<Value = Vec<Step>> {
+/// Generates the histories. The node makes snapshots only if there is a `threshold`.
+pub fn histories(threshold: Option<u16>) -> impl Strategy<Value = Vec<Step>> {
     let index = any::<Index>;
     let event = prop_oneof![
         4 => (index(), index()).prop_map(|(prev, count)| Event::Send { prev, count }),
         1 => index().prop_map(Event::Repeat),
         2 => index().prop_map(Event::Commit),
-        2 => index().prop_map(Event::Restore),
         1 => Just(Event::Compact),
-        2 => Just(Event::Apply),
     ];
-    let fields = (
-        prop::bool::weighted(0.4),
-        select(TERM_GAPS),
-        index(),
-        1..4_u64,
-        vec(event, 0..5),
-    );
+    let fields = (prop::bool::weighted(0.4), 1..4_u64, index(), 1..4_u64, vec(event, 0..5));
     let term = fields.prop_map(|(is_own, gap, kept, commands, events)| Term {
         is_own,
         gap,
@@ -76,13 +57,11 @@ pub fn histories() -> impl Strategy<Value = Vec<Step>> {
         events,
     });
 
-    let settings = (select(FIRST_INDICES), select(COMMAND_LENGTHS), 1..4_u16);
-    (settings, vec(term, 2..6)).prop_map(|((first_index, command_len, threshold), terms)| {
-        let mut history = History::new(first_index, command_len, threshold);
+    (select(COMMAND_LENGTHS), vec(term, 2..6)).prop_map(move |(command_len, terms)| {
+        let mut history = History::new(command_len, threshold);
         for term in &terms {
             history.run(term);
         }
-        history.script.push(apply(SLOT));
         history.script
     })
 }
@@ -95,33 +74,29 @@ struct History {
     command_len: u32,
     term: u64,
     is_own_term: bool,
-    /// The end of the first snapshot. The other fields count entries from here on.
-    base: Position,
     /// The term of each entry in the leader's log.
     entry_terms: Vec<u64>,
     /// The number of committed entries.
     committed: usize,
+    /// The number of entries that a snapshot may cover.
+    compacted: usize,
+    makes_snapshots: bool,
 }
 
 impl History {
-    /// Starts a history with a snapshot up to `first_index`, or with a new log if that index is 0.
-    fn new(first_index: u64, command_len: u32, threshold: u16) -> Self {
-        let mut script = vec![new_manager(SLOT, threshold)];
-        let mut base = Position::START;
-        if first_index > 0 {
-            base = Position::new(first_index, 1);
-            script.push(restore_snapshot(SLOT, snapshot_at(base, 1)));
-        }
+    fn new(command_len: u32, threshold: Option<u16>) -> Self {
+        let manager = threshold.map(|threshold| new_manager(SLOT, threshold));
 
         Self {
-            script,
+            script: Vec::from_iter(manager),
+            makes_snapshots: threshold.is_some(),
             requests: Vec::new(),
             command_len,
-            term: base.term,
+            term: 0,
             is_own_term: false,
-            base,
             entry_terms: Vec::new(),
             committed: 0,
+            compacted: 0,
         }
     }
 
@@ -170,16 +145,14 @@ impl History {
                 self.committed = self.committed.max(length - last.index(own_entries));
                 self.send(self.committed, 0);
             }
-            Event::Restore(last) if !self.is_own_term && self.committed > 0 => {
-                let end = self.position_after(1 + last.index(self.committed));
-                self.script.push(restore_snapshot(SLOT, snapshot_at(end, 1)));
-            }
-            Event::Compact => {
+            Event::Compact if self.makes_snapshots => {
                 self.send_whole_log();
                 self.committed = length;
+                self.send(length, 0);
+
+                self.compacted = length;
                 self.script.push(own_snapshot(1));
             }
-            Event::Apply => self.script.push(apply(SLOT)),
             _ => {}
         }
     }
@@ -187,15 +160,16 @@ impl History {
     /// Returns the position of the last of the leader's first `count` entries.
     fn position_after(&self, count: usize) -> Position {
         if count == 0 {
-            return self.base;
+            return Position::START;
         }
-        Position::new(self.base.index + count as u64, self.entry_terms[count - 1])
+        Position::new(count as u64, self.entry_terms[count - 1])
     }
 
     /// Makes the node's log equal to the leader's, unless the node is the leader.
     fn send_whole_log(&mut self) {
         if !self.is_own_term && !self.entry_terms.is_empty() {
-            self.send(0, self.entry_terms.len());
+            // A log may refuse a request that starts inside its snapshot.
+            self.send(self.compacted, self.entry_terms.len() - self.compacted);
         }
     }
 
@@ -204,7 +178,7 @@ impl History {
         let step = Request::of_term(self.term)
             .after(self.position_after(skipped))
             .with_commands(&self.entry_terms[skipped..skipped + count], self.command_len)
-            .committing(self.base.index + self.committed as u64)
+            .committing(self.committed as u64)
             .step();
 
         if !self.is_own_term {

@@ -1,17 +1,15 @@
 //! A model of a log, built from the submission's responses. The model rejects only changes that
 //! lose or corrupt entries.
 
-use ex27_protocol::{AppendRequest, AppendResponse, Entry, History, OWN_TERM, Position, Response, Step, TERMS};
+use ex27_protocol::{AppendRequest, AppendResponse, Entry, History, OWN_TERM, Position, Response, Step};
 use judge::Violation;
 
 use crate::judge::Mismatch;
 
-const APPENDING: &str = "R7: `append` adds one entry at the end of the log.";
-const RECEIVING: &str = "R8: a log accepts only a current, matching request, and removes only conflicting entries.";
-const COMMITTING: &str = "R10: `commit_index` never decreases, and covers only entries known to match the leader's.";
-const APPLYING: &str = "R10: `apply_committed` returns each committed entry once, in order.";
-const COMPACTION: &str = "R12: a snapshot replaces the whole log, which then continues as if nothing had been removed.";
-const RESTORATION: &str = "R13: `restore` replaces the covered entries, and keeps later ones only if the log matches.";
+const APPENDING: &str = "R5: `append` adds one entry at the end of the log.";
+const RECEIVING: &str = "R6: a log accepts only a current, matching request, and removes only conflicting entries.";
+const COMMITTING: &str = "R8: `commit_index` never decreases, and covers only entries known to match the leader's.";
+const COMPACTION: &str = "R9: a snapshot replaces the whole log, which then continues as if nothing had been removed.";
 
 /// The most indices that a message lists.
 const MAX_LISTED_INDICES: usize = 20;
@@ -43,15 +41,13 @@ pub struct Model<'a> {
     term: u64,
     /// The highest index that may be missing, because a snapshot covers the index.
     covered: u64,
-    /// The highest index that the state machine has, by `apply_committed` or a snapshot.
-    applied: u64,
     /// The highest index that may be committed.
     safe_commit: u64,
     /// The highest index known to match the log of the leader of `term`.
     verified: u64,
     /// The end of the manager's snapshot.
     snapshot_end: Option<Position>,
-    /// The rule of the last call to `create_snapshot` or `restore`.
+    /// The rule of the snapshots, once `create_snapshot` has been called.
     snapshot_rule: Option<&'static str>,
 }
 
@@ -78,24 +74,6 @@ fn is_consecutive(prev_index: u64, entries: &[Entry]) -> bool {
 }
 
 impl<'a> Model<'a> {
-    /// Judges the entries that `apply_committed` has returned in the step `at`. Each entry must be
-    /// committed, and must follow the last entry that the state machine has.
-    pub fn judge_apply(&mut self, at: usize, applied: &[Entry]) -> Result<(), Violation> {
-        for entry in applied {
-            let due = entry_at(self.entries, self.applied + 1).filter(|next| next.index <= self.safe_commit);
-
-            if due != Some(entry) {
-                let expected = match due {
-                    Some(due) => format!("{due:?} next, after index {}", self.applied),
-                    None => format!("no further entry, after index {}", self.applied),
-                };
-                return Err(self.violation(at, Mismatch::new(expected, format!("{entry:?}")), APPLYING));
-            }
-            self.applied += 1;
-        }
-        Ok(())
-    }
-
     /// Judges the step `at`, which may have changed the log, by the log's state `after` the step.
     pub fn judge_call(
         &mut self,
@@ -127,23 +105,11 @@ impl<'a> Model<'a> {
             (Step::replicate { slot, part }, Response::replicate(response)) => {
                 self.record_request(&History::of(*slot).request(*part), response, after.entries)
             }
-            (Step::forge { prev, indices, .. }, Response::forge(response)) => {
-                self.record_request(&AppendRequest::forged(*prev, indices), response, after.entries)
-            }
             (Step::deliver { request, .. }, Response::deliver(response)) => {
                 self.record_request(request, response, after.entries)
             }
             (&Step::write { value, .. }, _) => self.record_append(self.term.max(OWN_TERM), value, 1, after.entries),
             (&Step::append { term, value, len, .. }, _) => self.record_append(term, value, len, after.entries),
-            (&Step::restore { slot, term, index }, _) => {
-                let Some(snapshot) = History::of(slot).snapshot(term, index) else {
-                    return Ok(Allowed::default());
-                };
-                self.raise_term(term.clamp(1, TERMS));
-                self.record_restore(snapshot.position(), after.entries)
-            }
-            (Step::restore_snapshot { snapshot, .. }, _) => self.record_restore(snapshot.position(), after.entries),
-            (_, Response::compact(snapshot_end)) => self.record_compaction(*snapshot_end),
             (&Step::create_snapshot { value, len, .. }, _) => self.record_own_snapshot(value, len, after.snapshot),
             _ => Ok(Allowed::default()),
         }
@@ -183,7 +149,7 @@ impl<'a> Model<'a> {
         let unchanged = entries.iter().take_while(|entry| holds(self.entries, entry)).count();
         for entry in &entries[unchanged..] {
             if !holds(&allowed.new_entries, entry) {
-                let expected = "from its first change on, the log has only entries of a valid, matching call";
+                let expected = "from its first change on, the log has only entries of a matching call";
                 return Err(Mismatch::new(expected, format!("it has {entry:?}")));
             }
         }
@@ -250,8 +216,8 @@ impl<'a> Model<'a> {
         self.raise_term(request.term);
         let conflict = self.first_conflict(request);
 
-        if let Some(reason) = self.reason_to_ignore(request, conflict) {
-            require_refusal(response, reason)?;
+        if request.term < self.term {
+            require_refusal(response, "its term is stale")?;
             return Ok(Allowed::default());
         }
 
@@ -299,22 +265,6 @@ impl<'a> Model<'a> {
         None
     }
 
-    /// Returns why `request` must change nothing, if the request is stale or impossible (R11).
-    /// `conflict` is the index of the request's first conflict with the log.
-    fn reason_to_ignore(&self, request: &AppendRequest, conflict: Option<u64>) -> Option<&'static str> {
-        let last_committed = self.commit.max(self.applied);
-
-        if request.term < self.term {
-            Some("its term is stale")
-        } else if !is_consecutive(request.prev.index, &request.entries) {
-            Some("its indices are not consecutive")
-        } else if conflict.is_some_and(|index| index <= last_committed) {
-            Some("it conflicts with a committed entry")
-        } else {
-            None
-        }
-    }
-
     /// Returns the last index up to which the entries `after` a matching request are known to be
     /// the leader's. The log may have stored only a part of the request.
     fn last_matching_index(&self, request: &AppendRequest, after: &[Entry]) -> u64 {
@@ -331,33 +281,6 @@ impl<'a> Model<'a> {
 
         // Every leader has the committed entries.
         last_matching.max(self.commit).max(self.covered)
-    }
-
-    /// Records a received snapshot that ends at `end`. Fails if the log does not match the
-    /// snapshot, but still has entries `after` the call.
-    fn record_restore(&mut self, end: Position, after: &[Entry]) -> Result<Allowed, Mismatch> {
-        self.snapshot_rule = Some(RESTORATION);
-
-        let is_already_committed = end.index <= self.commit.max(self.covered);
-        if is_already_committed {
-            // The caller keeps its state machine, which still needs the unapplied entries.
-            self.covered = self.covered.max(end.index.min(self.applied));
-            return Ok(Allowed::default());
-        }
-
-        self.cover_up_to(end.index);
-        if self.matches(end) {
-            return Ok(Allowed::default());
-        }
-
-        if let Some(kept) = after.last() {
-            let expected = "no entries, because the log does not match the snapshot";
-            return Err(Mismatch::new(expected, format!("it keeps {kept:?}")));
-        }
-        Ok(Allowed {
-            removable_from: Some(0),
-            new_entries: Vec::new(),
-        })
     }
 
     /// Records a call of `create_snapshot` with a state of `len` times the byte `value`. Fails if
@@ -393,16 +316,9 @@ impl<'a> Model<'a> {
             return Err(Mismatch::new(expected, format!("{snapshot_end:?}")));
         }
 
-        self.cover_up_to(self.last_index());
+        self.covered = self.last_index();
+        self.safe_commit = self.safe_commit.max(self.covered);
         Ok(Allowed::default())
-    }
-
-    /// Records that a snapshot covers the entries up to `index`, which count as committed and
-    /// applied.
-    fn cover_up_to(&mut self, index: u64) {
-        self.covered = index;
-        self.applied = index;
-        self.safe_commit = self.safe_commit.max(index);
     }
 }
 

@@ -15,13 +15,9 @@ use crate::judge::log_model::{Model, Observation};
 fn changed_slot(step: &Step) -> Option<Slot> {
     match *step {
         Step::replicate { slot, .. }
-        | Step::forge { slot, .. }
         | Step::deliver { slot, .. }
         | Step::write { slot, .. }
         | Step::append { slot, .. }
-        | Step::restore { slot, .. }
-        | Step::restore_snapshot { slot, .. }
-        | Step::compact { slot }
         | Step::create_snapshot { slot, .. } => Some(slot),
         _ => None,
     }
@@ -75,15 +71,11 @@ fn observation_after<'a>(case: &Case<'a>, at: usize, step: &Step) -> Option<Obse
     Some(observation)
 }
 
-/// Checks that no call loses, corrupts or repeats an entry, or commits an unsafe entry.
+/// Checks that no call loses or corrupts an entry, or commits an unsafe entry.
 pub fn log_is_safe(case: &Case<'_>) -> Result<(), Violation> {
     let mut models = BTreeMap::<Slot, Model<'_>>::new();
 
     for (at, step, response) in case.steps() {
-        if let (Step::apply { slot }, Response::apply(applied)) = (step, response) {
-            models.entry(*slot).or_default().judge_apply(at, applied)?;
-        }
-
         if let Some(slot) = changed_slot(step) {
             let Some(observation) = observation_after(case, at, step) else {
                 return Ok(());

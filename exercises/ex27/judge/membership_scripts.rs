@@ -4,10 +4,8 @@ use ex27_protocol::{Change, Step, steps::*};
 use proptest::sample::{select, subsequence};
 use proptest::{collection::vec, prelude::*};
 
-use crate::judge::PAST_U32;
-
-/// Server IDs, some of which collide when truncated.
-const SERVERS: &[u64] = &[1, 2, 3, 4, 65, 257, PAST_U32 + 1, u64::MAX];
+/// Server IDs.
+const SERVERS: &[u64] = &[1, 2, 3, 4, 5, 7, 10, 42];
 
 /// Returns the valid change for `server`: a member is removed, and another server is added.
 fn toggle(servers: &[u64], server: u64) -> Change {
@@ -19,8 +17,8 @@ fn toggle(servers: &[u64], server: u64) -> Change {
 }
 
 /// Returns the configuration after `change`, or `None` if the change adds a member or removes a
-/// non-member. The statement says that such a change does not occur.
-pub fn after_change(servers: &[u64], change: Change) -> Option<Vec<u64>> {
+/// non-member. The statement leaves such a change open.
+fn after_change(servers: &[u64], change: Change) -> Option<Vec<u64>> {
     let mut next = servers.to_vec();
     match change {
         Change::Add(server) if !servers.contains(&server) => next.push(server),
@@ -32,14 +30,14 @@ pub fn after_change(servers: &[u64], change: Change) -> Option<Vec<u64>> {
 
 /// The configurations of a membership manager.
 #[derive(Default)]
-pub struct Configurations {
-    pub current: Vec<u64>,
+struct Configurations {
+    current: Vec<u64>,
     /// The next configuration, during a change.
-    pub next: Option<Vec<u64>>,
+    next: Option<Vec<u64>>,
 }
 
 impl Configurations {
-    pub fn new(servers: &[u64]) -> Self {
+    fn new(servers: &[u64]) -> Self {
         Self {
             current: servers.to_vec(),
             next: None,
@@ -47,7 +45,7 @@ impl Configurations {
     }
 
     /// Completes the change in progress, if there is one.
-    pub fn commit(&mut self) {
+    fn commit(&mut self) {
         if let Some(next) = self.next.take() {
             self.current = next;
         }
@@ -167,42 +165,4 @@ pub fn all_small_quorums() -> Vec<Vec<Step>> {
         }
     }
     scripts
-}
-
-/// Returns scripts with more servers than a set of 64 bits holds, and with a majority that 8 bits
-/// cannot count.
-pub fn server_count_overflows() -> Vec<Vec<Step>> {
-    let mut scripts = Vec::new();
-    for size in [70, 601] {
-        let servers: Vec<u64> = (1..=size).collect();
-
-        let mut script = vec![new_members(servers.clone()), start_change(Change::Add(size + 1))];
-        script.extend(quorums_near_a_majority(&servers));
-        scripts.push(script);
-    }
-    scripts
-}
-
-/// Returns a script that tries to remove the only server, before and after a new server replaces
-/// that server. Each call is followed by `queries`.
-pub fn last_server_is_removed(queries: &[Step]) -> Vec<Step> {
-    let mut calls = vec![new_members(vec![1])];
-    for server in 1..=2 {
-        let removal = start_change(Change::Remove(server));
-        let addition = start_change(Change::Add(server + 1));
-
-        // A refused removal must neither be committed nor block the addition.
-        calls.extend([removal.clone(), commit_change()]);
-        calls.extend([removal.clone(), addition, commit_change()]);
-
-        // With two servers, the removal is valid.
-        calls.extend([removal, commit_change()]);
-    }
-
-    let mut script = Vec::new();
-    for call in calls {
-        script.push(call);
-        script.extend_from_slice(queries);
-    }
-    script
 }

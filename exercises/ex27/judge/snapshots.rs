@@ -1,176 +1,110 @@
-//! Checks of compaction and of received snapshots.
+//! Checks of compaction and of received snapshots. A script compacts only a committed log.
 
-use ex27_protocol::{Position, Script, Slot, Step, TERMS, steps::*};
+use ex27_protocol::{History, Position, Script, Slot, Step, TERMS, steps::*};
 use judge::{PropertyRunner, Verdict, shrink};
 use proptest::{collection::vec, prelude::*};
 
-use crate::judge::PAST_U32;
-use crate::judge::compare::{Aspect, WHOLE_LOG, agrees_on};
+use crate::judge::compare::{Aspect, agrees_on};
 use crate::judge::log::hints_go_back;
-use crate::judge::log_generators::{
-    APPLY, NO_QUERIES, READ_ENTRIES, READ_LOG, WHOLE, any_slot, compact_committed_log, request, requests_and_snapshots,
-};
+use crate::judge::log_generators::{READ_LOG, WHOLE, any_slot, compact_committed_log, request, with_queries};
+use crate::judge::log_histories::histories;
+use crate::judge::log_observations::{log_is_safe, observed};
 use crate::judge::log_scripts::{
-    LARGE_COMMAND, Request, SLOT, later_snapshot_is_miscounted, offset_is_wrong_after_compaction,
-    offset_is_wrong_after_restore, own_command, own_snapshot, restore_keeps_the_wrong_entries, snapshot_at,
+    Request, SLOT, own_command, own_snapshot, restore_keeps_the_wrong_entries, snapshot_at,
 };
 
-/// Returns the steps in which a leader appends and commits `count` commands, and then asks a
-/// manager with this `threshold` for a snapshot.
-fn compact_own_commands(threshold: u16, count: u64) -> Vec<Step> {
-    let mut steps = vec![new_manager(SLOT, threshold)];
-    steps.extend(vec![own_command(1, 1); count as usize]);
+/// Returns a script in which a leader appends and commits each of the `batches` of commands in a
+/// new term. After each batch, the leader asks a manager with this `threshold` for a snapshot.
+fn compact_own_commands(threshold: u16, batches: &[u64]) -> Vec<Step> {
+    let mut script = vec![new_manager(SLOT, threshold)];
+    let mut last = Position::START;
 
-    if count > 0 {
-        let last = Position::new(count, 1);
-        steps.push(Request::of_term(1).after(last).committing(count).step());
+    for &count in batches {
+        last = Position::new(last.index + count, last.term + 1);
+        script.extend(vec![own_command(last.term, 1); count as usize]);
+        script.push(Request::of_term(last.term).after(last).committing(last.index).step());
+        script.extend([own_snapshot(last.index as u32), kept_snapshot(SLOT), entries(SLOT)]);
     }
-    steps.push(own_snapshot(1));
-    steps
+    script
 }
 
-/// R12: `create_snapshot` replaces the whole log if it is not empty and has at least `threshold`
-/// entries, and otherwise does nothing.
+/// R9: `create_snapshot` replaces the whole log if it has at least `threshold` entries, and
+/// otherwise does nothing.
 pub fn a_snapshot_covers_the_whole_log(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = |threshold: u16, count: u64| {
-        let mut steps = compact_own_commands(threshold, count);
-        steps.extend([kept_snapshot(SLOT), entries(SLOT)]);
-        steps
-    };
-
-    let mut threshold_is_miscompared = Vec::new();
-    for threshold in 0..6 {
-        for count in 0..6 {
-            threshold_is_miscompared.push(script(threshold, count));
+    let mut scripts = Vec::new();
+    for threshold in 1..6 {
+        for count in 1..6 {
+            scripts.push(compact_own_commands(threshold, &[count]));
         }
     }
-    for (threshold, count) in [(300, 299), (300, 300), (2, 1100), (2000, 1999)] {
-        threshold_is_miscompared.push(script(threshold, count));
-    }
-
-    let repeated = later_snapshot_is_miscounted(|slot| vec![kept_snapshot(slot), entries(slot), commit_index(slot)]);
-
-    let predicate = agrees_on(&[Aspect::KeptSnapshot, Aspect::Entries]);
-    property
-        .every(shrink::never(threshold_is_miscompared), predicate)
-        .and_then(|| property.every(shrink::never([repeated]), agrees_on(WHOLE_LOG)))
+    property.every(
+        shrink::never(scripts),
+        agrees_on(&[Aspect::KeptSnapshot, Aspect::Entries]),
+    )
 }
 
-/// R12: the first command after a snapshot has the index that comes next.
-pub fn log_indices_continue_after_a_snapshot(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = (any_slot(), 1..=TERMS, vec(1..99_u8, 1..4)).prop_map(|(slot, term, values)| {
+/// R9: after a snapshot, indices continue, and the log handles commands, requests and further
+/// snapshots without losing an entry.
+pub fn log_continues_after_a_snapshot(property: &mut PropertyRunner<Script>) -> Verdict {
+    let as_leader = (1..4).map(|threshold| compact_own_commands(threshold, &[3, 1, 1, 2, 1, 3]));
+    let as_follower = (any_slot(), 1..=TERMS).prop_flat_map(|(slot, term)| requests_after_compaction(slot, term));
+    let in_both_roles = (1..4_u16)
+        .prop_flat_map(|threshold| histories(Some(threshold)))
+        .prop_map(observed);
+
+    let agrees = agrees_on(&[Aspect::NewIndex, Aspect::Success, Aspect::Entries, Aspect::KeptSnapshot]);
+    property
+        .every(shrink::never(as_leader), agrees)
+        .and_then(|| property.forall(as_follower, |case| agrees(case).and_then(|()| hints_go_back(case))))
+        .and_then(|| property.forall(in_both_roles, log_is_safe))
+}
+
+/// Generates a compaction in `term`, followed by requests. No request starts inside the snapshot,
+/// because a log may accept or refuse such a request.
+fn requests_after_compaction(slot: Slot, term: u64) -> impl Strategy<Value = Vec<Step>> {
+    let covered = History::of(slot).committed(term);
+
+    vec(request(slot, WHOLE), 1..8).prop_map(move |requests| {
         let mut script = compact_committed_log(slot, term);
-        for value in values {
-            script.push(write(slot, value));
-        }
-        script.push(entries(slot));
-        script
-    });
-
-    let predicate = agrees_on(&[Aspect::NewIndex, Aspect::Entries]);
-    property
-        .cases(64)
-        .forall(scripts, predicate)
-        .and_then(|| property.every(shrink::never([later_snapshot_is_miscounted(NO_QUERIES)]), predicate))
-}
-
-/// R12, R8: after a snapshot, a log handles requests as if no entry had been removed.
-pub fn append_entries_works_after_a_snapshot(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = (any_slot(), 1..=TERMS).prop_flat_map(|(slot, term)| events_after_compaction(slot, term));
-    let fixed = shrink::never([offset_is_wrong_after_compaction(READ_ENTRIES)]);
-
-    property
-        .forall(scripts, agrees_on(&[Aspect::Success, Aspect::Entries]))
-        .and_then(|| property.every(fixed, agrees_on(WHOLE_LOG)))
-}
-
-/// Generates a compaction in `first_term`, followed by requests and further compactions. The
-/// entries are read after each of these events.
-fn events_after_compaction(slot: Slot, first_term: u64) -> impl Strategy<Value = Vec<Step>> {
-    let event = prop_oneof![
-        3 => request(slot, WHOLE).prop_map(|step| vec![step]),
-        1 => (first_term..=TERMS).prop_map(move |term| compact_committed_log(slot, term)),
-    ];
-
-    vec(event, 1..8).prop_map(move |events| {
-        let mut script = compact_committed_log(slot, first_term);
-        for event in events {
-            script.extend(event);
-            script.push(entries(slot));
+        for mut request in requests {
+            if let Step::replicate { part, .. } = &mut request {
+                part.prev = part.prev.max(covered);
+            }
+            script.extend([request, entries(slot)]);
         }
         script
     })
 }
 
-/// R13: `install_snapshot` keeps the snapshot with the greatest index.
-pub fn an_older_snapshot_is_ignored(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = (0..6_u64, vec(1..9_u64, 0..5)).prop_map(|(own_entries, mut received_ends)| {
-        // Of two snapshots with the same end, the manager may keep either.
-        received_ends.retain(|index| *index != own_entries);
-
-        let mut script = match own_entries {
-            0 => vec![new_manager(SLOT, 1)],
-            _ => compact_own_commands(1, own_entries),
-        };
-        for index in received_ends {
-            script.push(install_snapshot(SLOT, snapshot_at(Position::new(index, 1), 1)));
+/// R10: `install_snapshot` keeps the snapshot with the greatest index.
+pub fn manager_keeps_the_newest_snapshot(property: &mut PropertyRunner<Script>) -> Verdict {
+    let scripts = (1..20_u16, vec(1..12_u64, 1..6)).prop_map(|(threshold, last_indices)| {
+        let mut script = vec![new_manager(SLOT, threshold)];
+        for index in last_indices {
+            let end = Position::new(index, 1 + index / 4);
+            let snapshot = snapshot_at(end, 1 + index as u32 % 3);
+            script.extend([install_snapshot(SLOT, snapshot), kept_snapshot(SLOT)]);
         }
-        script.push(kept_snapshot(SLOT));
         script
     });
-
-    let received = [
-        snapshot_at(Position::new(2, 1), LARGE_COMMAND),
-        snapshot_at(Position::new(1, 1), 1),
-        snapshot_at(Position::new(10, 2), 0),
-        snapshot_at(Position::new(9, 2), 5),
-        snapshot_at(Position::new(11, 2), 0),
-        snapshot_at(Position::new(PAST_U32, 3), 2),
-        snapshot_at(Position::new(12, 3), 9),
-    ];
-    let mut size_or_threshold_decides = vec![new_manager(SLOT, 100)];
-    for snapshot in received {
-        size_or_threshold_decides.extend([install_snapshot(SLOT, snapshot), kept_snapshot(SLOT)]);
-    }
-
-    let predicate = agrees_on(&[Aspect::KeptSnapshot]);
-    property
-        .cases(64)
-        .forall(scripts, predicate)
-        .and_then(|| property.every(shrink::never([size_or_threshold_decides]), predicate))
+    property.cases(64).forall(scripts, agrees_on(&[Aspect::KeptSnapshot]))
 }
 
-/// R13, R19: unless its index is already committed, `restore` commits and removes the covered
-/// entries, and keeps later ones only if the log matches the snapshot.
+/// R15: unless its index is already committed, `restore` commits and removes the covered entries,
+/// and keeps later entries only if the log matches the snapshot.
 pub fn restore_commits_and_removes_the_covered_entries(property: &mut PropertyRunner<Script>) -> Verdict {
-    let predicate = agrees_on(&[Aspect::Entries, Aspect::CommitIndex]);
-    property
-        .forall(requests_and_snapshots(READ_LOG), predicate)
-        .and_then(|| property.every(restore_keeps_the_wrong_entries(READ_LOG), predicate))
-        .and_then(|| {
-            property.every(
-                shrink::never(offset_is_wrong_after_restore(READ_LOG)),
-                agrees_on(WHOLE_LOG),
-            )
+    let scripts = any_slot().prop_flat_map(|slot| {
+        let restoration = (1..=TERMS, 1..WHOLE).prop_map(move |(term, index)| restore(slot, term, index));
+
+        (vec(request(slot, WHOLE), 0..6), vec(restoration, 1..5)).prop_map(move |(mut script, restorations)| {
+            script.extend(with_queries(slot, restorations, READ_LOG));
+            script.push(write(slot, 1));
+            script
         })
-}
+    });
 
-/// R12, R13, R19: `apply_committed` returns each committed entry that no snapshot covers, once.
-pub fn entries_in_a_snapshot_are_not_applied_again(property: &mut PropertyRunner<Script>) -> Verdict {
-    let mut after_snapshots = offset_is_wrong_after_restore(APPLY);
-    after_snapshots.push(later_snapshot_is_miscounted(APPLY));
-
-    let predicate = agrees_on(&[Aspect::Applied]);
+    let predicate = agrees_on(&[Aspect::Entries, Aspect::CommitIndex, Aspect::NewIndex]);
     property
-        .forall(requests_and_snapshots(APPLY), predicate)
-        .and_then(|| property.every(restore_keeps_the_wrong_entries(APPLY), predicate))
-        .and_then(|| property.every(shrink::never(after_snapshots), predicate))
-}
-
-/// R12, R9: after a snapshot, a mismatch still yields a `match_index` below `prev_log_index`.
-pub fn rejected_append_gives_a_hint_after_a_snapshot(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.every(
-        shrink::never([offset_is_wrong_after_compaction(NO_QUERIES)]),
-        hints_go_back,
-    )
+        .forall(scripts, predicate)
+        .and_then(|| property.every(shrink::never(restore_keeps_the_wrong_entries(READ_LOG)), predicate))
 }

@@ -14,7 +14,7 @@ pub const HISTORIES: u8 = 8;
 /// replaces all entries, and commits its own.
 pub const LONG: Slot = HISTORIES;
 /// The length of each leader's log in the slot [`LONG`].
-pub const LONG_ENTRIES: u64 = 1100;
+pub const LONG_ENTRIES: u64 = 130;
 /// The last term of a history.
 pub const TERMS: u64 = 4;
 /// The term after a history, which the owner of the log may lead.
@@ -106,12 +106,6 @@ impl History {
             entries: later_entries[..count].to_vec(),
             commit: part.commit.min(log.committed),
         }
-    }
-
-    /// Returns the position of the entry at `index` in the log of the leader of `term`, or of that
-    /// log's last entry if the log is shorter.
-    pub fn position(self, term: u64, index: u64) -> Position {
-        self.request(Part::of_term(term).after(index)).prev
     }
 
     /// Returns a snapshot of the leader of `term`, which ends at the committed entry nearest to

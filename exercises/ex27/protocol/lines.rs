@@ -1,6 +1,6 @@
 //! Renders steps as the lines of code that a report shows.
 
-use crate::{AppendRequest, Change, Entry, NodeIndex, NodeSet, Position, Slot, members, node_name};
+use crate::{AppendRequest, Change, Entry, Position, Slot};
 
 /// The most entries of a request that are listed one by one.
 const MAX_LISTED_ENTRIES: usize = 10;
@@ -27,7 +27,7 @@ pub fn append_entries(slot: Slot, request: &AppendRequest) -> String {
     ];
 
     let fields = fields.join(", ");
-    format!("log{slot}.handle_append_entries(&AppendEntries {{ {fields} }}, highest_earlier_term)")
+    format!("log{slot}.handle_append_entries(&AppendEntries {{ {fields} }}, highest_term)")
 }
 
 /// Renders entries, separated by commas. A long list shows only its first and last entry.
@@ -75,33 +75,4 @@ pub fn start_change(change: Change) -> String {
         Change::Remove(server) => format!("RemoveServer({server})"),
     };
     format!("members.start_change(ConfigChange::{change})")
-}
-
-/// Describes an action of `node`, whose messages arrive at the nodes in `reach`.
-pub fn action(node: NodeIndex, action: &str, reach: NodeSet) -> String {
-    let mut others = members(reach);
-    others.retain(|other| *other != node);
-    format!("// {} {action}; it reaches {}", node_name(node), names(&others))
-}
-
-/// Describes the late arrival of a request.
-pub fn redeliver(from: NodeIndex, to: NodeIndex, age: u8) -> String {
-    let sender = node_name(from);
-    let receiver = node_name(to);
-    format!("// a request from {sender} arrives late at {receiver} ({age} newer ones were sent)")
-}
-
-/// Describes the schedule of R17.
-pub fn stabilize(reach: NodeSet) -> String {
-    let nodes = names(&members(reach));
-    format!("// {nodes} can talk: they elect a leader, which has a command replicated")
-}
-
-/// Lists the names of `nodes`, separated by commas.
-fn names(nodes: &[NodeIndex]) -> String {
-    if nodes.is_empty() {
-        return "nobody".to_owned();
-    }
-    let names: Vec<String> = nodes.iter().copied().map(node_name).collect();
-    names.join(", ")
 }

@@ -4,11 +4,6 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-/// The term of forged requests, which is above the terms of every history.
-const FORGED_TERM: u64 = 9;
-/// The commit index of forged requests, which is past the end of every short log.
-const FORGED_COMMIT: u64 = 99;
-
 /// The index and the term of a log entry.
 #[derive(Debug, Default, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Position {
@@ -109,20 +104,6 @@ pub struct AppendRequest {
     pub commit: u64,
 }
 
-impl AppendRequest {
-    /// Creates a request of a high term, whose entries have arbitrary `indices`. The request asks
-    /// to commit everything.
-    pub fn forged(prev: Position, indices: &[u64]) -> Self {
-        let forged_entry = |index: &u64| Entry::numbered(*index, FORGED_TERM);
-        Self {
-            term: FORGED_TERM,
-            prev,
-            entries: indices.iter().map(forged_entry).collect(),
-            commit: FORGED_COMMIT,
-        }
-    }
-}
-
 /// An `AppendEntriesResponse`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AppendResponse {
@@ -141,4 +122,16 @@ pub enum Change {
     Add(u64),
     /// Removes a server.
     Remove(u64),
+}
+
+/// A `RaftState`.
+#[derive(Debug, Default, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub enum Role {
+    /// Follows.
+    #[default]
+    Follower,
+    /// Asks for votes.
+    Candidate,
+    /// Leads.
+    Leader,
 }

@@ -1,14 +1,8 @@
 //! Leader election (Raft paper, sections 5.2 and 5.4.1).
 
 use std::collections::HashSet;
-use std::hash::{DefaultHasher, Hash, Hasher};
-use std::ops::Range;
-use std::time::Duration;
 
 use crate::{RequestVote, RequestVoteResponse};
-
-/// Election timeouts, in milliseconds: wide enough that votes rarely split (section 9.3).
-const TIMEOUTS: Range<u64> = 150..300;
 
 /// The role of a node in a term.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -21,7 +15,7 @@ pub enum RaftState {
     Leader,
 }
 
-/// One node's election state. Node IDs run from 1 to the cluster size.
+/// One node's election state.
 #[derive(Debug, Clone)]
 pub struct RaftElection {
     node_id: u64,
@@ -32,7 +26,6 @@ pub struct RaftElection {
     votes_received: HashSet<u64>,
     /// The `(term, index)` of the last log entry. A greater tuple means a more up-to-date log.
     last_entry: (u64, u64),
-    election_timeout: Duration,
 }
 
 impl RaftElection {
@@ -47,7 +40,6 @@ impl RaftElection {
             cluster_size,
             votes_received: HashSet::new(),
             last_entry: (0, 0),
-            election_timeout: draw_timeout(node_id, 0),
         }
     }
 
@@ -63,26 +55,17 @@ impl RaftElection {
         self.current_term
     }
 
-    /// How long to wait for a leader before the next election.
-    #[must_use]
-    pub fn election_timeout(&self) -> Duration {
-        self.election_timeout
-    }
-
     /// Records this node's last log entry, against which candidates' logs are compared.
     pub fn update_log(&mut self, last_log_index: u64, last_log_term: u64) {
         self.last_entry = (last_log_term, last_log_index);
     }
 
     /// Becomes a candidate in the next term and returns the vote request (section 5.2).
-    ///
-    /// Also picks a new timeout, so that a split vote is unlikely to repeat.
     pub fn start_election(&mut self) -> RequestVote {
         self.observe_term(self.current_term + 1);
         self.state = RaftState::Candidate;
         self.voted_for = Some(self.node_id);
         self.votes_received = HashSet::from([self.node_id]);
-        self.election_timeout = draw_timeout(self.node_id, self.current_term);
         self.lead_if_elected();
         RequestVote {
             term: self.current_term,
@@ -116,12 +99,7 @@ impl RaftElection {
     /// Duplicate votes and responses from earlier terms are ignored.
     pub fn handle_vote_response(&mut self, from: u64, response: &RequestVoteResponse) -> bool {
         self.observe_term(response.term);
-        let is_member = (1..=self.cluster_size as u64).contains(&from);
-        if self.state != RaftState::Candidate
-            || response.term != self.current_term
-            || !response.vote_granted
-            || !is_member
-        {
+        if self.state != RaftState::Candidate || response.term != self.current_term || !response.vote_granted {
             return false;
         }
         self.votes_received.insert(from);
@@ -129,23 +107,12 @@ impl RaftElection {
     }
 
     /// If `term` is newer, adopts it, clears the vote and becomes a follower (section 5.1).
-    pub fn observe_term(&mut self, term: u64) {
+    fn observe_term(&mut self, term: u64) {
         if term > self.current_term {
             self.current_term = term;
             self.voted_for = None;
             self.state = RaftState::Follower;
         }
-    }
-
-    /// Handles a message from the leader of `term`. Returns `false` if the term is stale. Otherwise
-    /// this node becomes a follower, even if it was a candidate in that term (section 5.2).
-    pub fn observe_leader(&mut self, term: u64) -> bool {
-        if term < self.current_term {
-            return false;
-        }
-        self.observe_term(term);
-        self.state = RaftState::Follower;
-        true
     }
 
     fn lead_if_elected(&mut self) -> bool {
@@ -155,15 +122,6 @@ impl RaftElection {
         }
         is_elected
     }
-}
-
-/// Derives a timeout by hashing the node ID and term, so that votes rarely split and runs are
-/// reproducible.
-fn draw_timeout(node_id: u64, term: u64) -> Duration {
-    let mut hasher = DefaultHasher::new();
-    (node_id, term).hash(&mut hasher);
-    let draw = hasher.finish() % (TIMEOUTS.end - TIMEOUTS.start);
-    Duration::from_millis(TIMEOUTS.start + draw)
 }
 
 #[cfg(test)]
@@ -197,33 +155,12 @@ mod tests {
     }
 
     #[test]
-    fn only_members_that_vote_now_count() {
+    fn only_votes_of_this_term_count() {
         let mut node = RaftElection::new(1, 3);
         node.start_election();
         node.start_election();
         assert!(!node.handle_vote_response(2, &grants(1)));
-        assert!(!node.handle_vote_response(4, &grants(2)));
         assert!(node.handle_vote_response(3, &grants(2)));
         assert!(!node.handle_vote_response(2, &grants(2)), "it leads already");
-    }
-
-    #[test]
-    fn a_candidate_follows_who_won() {
-        let mut node = RaftElection::new(1, 3);
-        node.start_election();
-        assert!(!node.observe_leader(0));
-        assert!(node.observe_leader(1));
-        assert_eq!(node.state(), RaftState::Follower);
-        assert!(
-            !node.handle_request_vote(&asks(1, 2)).vote_granted,
-            "it voted for itself"
-        );
-    }
-
-    #[test]
-    fn timeouts_differ_and_stay_in_range() {
-        let drawn: HashSet<_> = (0..100).map(|term| draw_timeout(1, term)).collect();
-        assert!(drawn.len() > 50);
-        assert!(drawn.iter().all(|drawn| TIMEOUTS.contains(&(drawn.as_millis() as u64))));
     }
 }

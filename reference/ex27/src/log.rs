@@ -21,7 +21,6 @@ pub struct RaftLog {
     snapshot_index: u64,
     snapshot_term: u64,
     commit_index: u64,
-    last_applied: u64,
 }
 
 impl RaftLog {
@@ -53,15 +52,13 @@ impl RaftLog {
     /// Accepts a leader's entries if the log matches at `prev_log_index`. The log is truncated only
     /// at a conflict (same index, different term), so a delayed request cannot remove newer entries
     /// (section 5.3).
-    ///
-    /// Rejects a request that would overwrite a committed entry, since no valid leader sends one.
     pub fn handle_append_entries(&mut self, request: &AppendEntries, current_term: u64) -> AppendEntriesResponse {
         let answer = |success, match_index| AppendEntriesResponse {
             term: current_term.max(request.term),
             success,
             match_index,
         };
-        if request.term < current_term || !is_contiguous(request) {
+        if request.term < current_term {
             return answer(false, None);
         }
         if !self.agrees_at(request.prev_log_index, request.prev_log_term) {
@@ -70,9 +67,6 @@ impl RaftLog {
         let is_new = |entry: &LogEntry| !self.agrees_at(entry.index, entry.term);
         if let Some(first) = request.entries.iter().position(is_new) {
             let index = request.entries[first].index;
-            if index <= self.commit_index {
-                return answer(false, None);
-            }
             self.entries.truncate((index - self.snapshot_index) as usize - 1);
             self.entries.extend_from_slice(&request.entries[first..]);
         }
@@ -80,14 +74,6 @@ impl RaftLog {
         let verified = request.prev_log_index + request.entries.len() as u64;
         self.commit_index = self.commit_index.max(request.leader_commit.min(verified));
         answer(true, Some(verified))
-    }
-
-    /// Returns the entries committed since the last call, in order, and marks them as applied.
-    pub fn apply_committed(&mut self) -> Vec<LogEntry> {
-        let place = |index: u64| (index - self.snapshot_index) as usize;
-        let committed = self.entries[place(self.last_applied)..place(self.commit_index)].to_vec();
-        self.last_applied = self.commit_index;
-        committed
     }
 
     /// Discards the entries covered by a leader's snapshot. Later entries are kept if the log
@@ -116,7 +102,7 @@ impl RaftLog {
 
     fn begin_behind(&mut self, index: u64, term: u64) {
         (self.snapshot_index, self.snapshot_term) = (index, term);
-        (self.commit_index, self.last_applied) = (index, index);
+        self.commit_index = index;
     }
 
     fn last_index(&self) -> u64 {
@@ -155,12 +141,6 @@ impl RaftLog {
         }
         next
     }
-}
-
-/// Returns whether the request's entry indices are consecutive from `prev_log_index + 1`.
-fn is_contiguous(request: &AppendEntries) -> bool {
-    let follows = |(place, entry): (u64, &LogEntry)| entry.index.checked_sub(request.prev_log_index) == Some(place);
-    (1..).zip(&request.entries).all(follows)
 }
 
 #[cfg(test)]
@@ -216,14 +196,6 @@ mod tests {
     }
 
     #[test]
-    fn what_is_committed_stays() {
-        let mut log = log(&[1, 1, 1], 2);
-        assert!(!log.handle_append_entries(&append((1, 1), &[2], 2), 9).success);
-        assert!(log.handle_append_entries(&append((2, 1), &[2], 2), 9).success);
-        assert_eq!(terms(&log), [1, 1, 2]);
-    }
-
-    #[test]
     fn indices_go_on_behind_a_snapshot() {
         let mut log = log(&[1, 1, 2], 3);
         assert_eq!(log.compact(), (3, 2));
@@ -231,8 +203,7 @@ mod tests {
         assert!(log.handle_append_entries(&append((1, 1), &[1, 2, 3, 3], 4), 9).success);
         assert!(log.handle_append_entries(&append((3, 2), &[3, 3], 5), 9).success);
         assert!(!log.handle_append_entries(&append((3, 1), &[3], 5), 9).success);
-        let applied: Vec<u64> = log.apply_committed().iter().map(|entry| entry.index).collect();
-        assert_eq!(applied, [4, 5]);
+        assert_eq!(log.commit_index(), 5);
     }
 
     #[test]

@@ -46,7 +46,7 @@ impl MembershipManager {
         self.joint_consensus
     }
 
-    /// Starts a change. Returns `false` if another is in progress or no server would remain.
+    /// Starts a change. Returns `false` if another is in progress.
     pub fn start_change(&mut self, change: ConfigChange) -> bool {
         if self.joint_consensus {
             return false;
@@ -56,9 +56,6 @@ impl MembershipManager {
             ConfigChange::AddServer(server) => next.insert(server),
             ConfigChange::RemoveServer(server) => next.remove(&server),
         };
-        if next.is_empty() {
-            return false;
-        }
         self.pending_config = Some(next);
         self.joint_consensus = true;
         true

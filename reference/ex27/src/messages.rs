@@ -58,6 +58,6 @@ pub struct AppendEntriesResponse {
     /// Whether its log agrees with the leader's up to the last of the new entries.
     pub success: bool,
     /// On success, the last index known to match. On a log mismatch, the `prev_log_index` to try
-    /// next. `None` for a stale or invalid request.
+    /// next. `None` for a stale request.
     pub match_index: Option<u64>,
 }

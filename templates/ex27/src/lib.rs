@@ -5,7 +5,6 @@
 //! several modules, provided that you re-export everything here.
 
 use std::collections::HashSet;
-use std::time::Duration;
 
 /// The role of a node in a term.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -64,18 +63,6 @@ impl RaftElection {
         todo!()
     }
 
-    /// Returns how long to wait for a leader before the next election.
-    #[must_use]
-    pub fn election_timeout(&self) -> Duration {
-        todo!()
-    }
-
-    /// Records that the log now ends with this entry.
-    pub fn update_log(&mut self, last_log_index: u64, last_log_term: u64) {
-        let _ = (last_log_index, last_log_term);
-        todo!()
-    }
-
     /// Starts an election once the timeout has expired. Returns the request to send to all other
     /// nodes.
     pub fn start_election(&mut self) -> RequestVote {
@@ -91,19 +78,6 @@ impl RaftElection {
     /// Handles a response to this candidate. Returns `true` if it wins the election.
     pub fn handle_vote_response(&mut self, from: u64, response: &RequestVoteResponse) -> bool {
         let _ = (from, response);
-        todo!()
-    }
-
-    /// Handles a term seen in a message.
-    pub fn observe_term(&mut self, term: u64) {
-        let _ = term;
-        todo!()
-    }
-
-    /// Records that the leader of a term sent entries or a snapshot. Returns `false` if that term
-    /// is stale.
-    pub fn observe_leader(&mut self, term: u64) -> bool {
-        let _ = term;
         todo!()
     }
 }
@@ -179,17 +153,6 @@ impl RaftLog {
     /// Handles entries from a leader. `current_term` is the term of this node.
     pub fn handle_append_entries(&mut self, request: &AppendEntries, current_term: u64) -> AppendEntriesResponse {
         let _ = (request, current_term);
-        todo!()
-    }
-
-    /// Returns the entries committed since the last call, for the state machine.
-    pub fn apply_committed(&mut self) -> Vec<LogEntry> {
-        todo!()
-    }
-
-    /// Replaces the entries covered by a snapshot from the leader.
-    pub fn restore(&mut self, snapshot: &Snapshot) {
-        let _ = snapshot;
         todo!()
     }
 }
@@ -279,13 +242,6 @@ impl MembershipManager {
     pub fn commit_change(&mut self) {
         todo!()
     }
-
-    /// Returns whether these servers form a quorum.
-    #[must_use]
-    pub fn has_quorum(&self, servers: &HashSet<u64>) -> bool {
-        let _ = servers;
-        todo!()
-    }
 }
 
 /// A comparison of Raft and Paxos.
@@ -302,6 +258,33 @@ impl RaftVsPaxos {
     /// Returns advice on when to choose which.
     #[must_use]
     pub fn recommendations() -> Vec<&'static str> {
+        todo!()
+    }
+}
+
+// Optional extensions. Unless your instructor enables them, you may leave or delete what follows.
+
+impl RaftElection {
+    /// Records that the log now ends with this entry.
+    pub fn update_log(&mut self, last_log_index: u64, last_log_term: u64) {
+        let _ = (last_log_index, last_log_term);
+        todo!()
+    }
+}
+
+impl RaftLog {
+    /// Replaces the entries covered by a snapshot from the leader.
+    pub fn restore(&mut self, snapshot: &Snapshot) {
+        let _ = snapshot;
+        todo!()
+    }
+}
+
+impl MembershipManager {
+    /// Returns whether these servers form a quorum.
+    #[must_use]
+    pub fn has_quorum(&self, servers: &HashSet<u64>) -> bool {
+        let _ = servers;
         todo!()
     }
 }

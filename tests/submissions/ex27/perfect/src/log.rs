@@ -9,7 +9,6 @@ use crate::{AppendEntries, AppendEntriesResponse, LogEntry};
 pub struct RaftLog {
     chain: Vec<LogEntry>,
     committed: u64,
-    applied: u64,
 }
 
 impl Default for RaftLog {
@@ -28,7 +27,6 @@ impl RaftLog {
                 command: Vec::new(),
             }],
             committed: 0,
-            applied: 0,
         }
     }
 
@@ -72,7 +70,11 @@ impl RaftLog {
             last = entry.index;
         }
         let base = self.chain[0].index;
-        if request.prev_log_index >= base.max(1) {
+        if request.prev_log_index < base {
+            response.match_index = Some(base);
+            return response;
+        }
+        if request.prev_log_index > 0 {
             let found = self.find(request.prev_log_index).map(|place| self.chain[place].term);
             if found != Some(request.prev_log_term) {
                 let end = self.chain[self.chain.len() - 1].index;
@@ -80,12 +82,7 @@ impl RaftLog {
                 return response;
             }
         }
-        for (at, entry) in request
-            .entries
-            .iter()
-            .enumerate()
-            .filter(|(_, entry)| entry.index > base)
-        {
+        for (at, entry) in request.entries.iter().enumerate() {
             match self.find(entry.index) {
                 Some(place) if self.chain[place].term == entry.term => {}
                 Some(_) if entry.index <= self.committed => return response,
@@ -102,17 +99,6 @@ impl RaftLog {
         response.success = true;
         response.match_index = Some(last);
         response
-    }
-
-    /// Hands out what is newly settled.
-    pub fn apply_committed(&mut self) -> Vec<LogEntry> {
-        let (from, to) = (self.applied, self.committed);
-        self.applied = to;
-        self.chain
-            .iter()
-            .filter(|entry| entry.index > from && entry.index <= to)
-            .cloned()
-            .collect()
     }
 
     /// Starts behind a snapshot.
@@ -136,7 +122,6 @@ impl RaftLog {
         }];
         self.chain.extend(rest);
         self.committed = index;
-        self.applied = index;
     }
 }
 
@@ -185,7 +170,6 @@ impl SnapshotManager {
             };
             log.chain = vec![last];
             log.committed = snapshot.last_included_index;
-            log.applied = snapshot.last_included_index;
             self.install_snapshot(snapshot);
         }
     }

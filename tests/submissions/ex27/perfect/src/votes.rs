@@ -1,9 +1,6 @@
 //! Elections.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::time::Duration;
-
-use rand::Rng;
 
 use crate::{RequestVote, RequestVoteResponse};
 
@@ -37,7 +34,6 @@ pub struct RaftElection {
     ballots: BTreeMap<u64, u64>,
     log_term: u64,
     log_index: u64,
-    patience: Duration,
 }
 
 impl RaftElection {
@@ -51,12 +47,7 @@ impl RaftElection {
             ballots: BTreeMap::new(),
             log_term: 0,
             log_index: 0,
-            patience: Self::draw(),
         }
-    }
-
-    fn draw() -> Duration {
-        Duration::from_micros(rand::thread_rng().gen_range(150_000..300_000))
     }
 
     /// Its role.
@@ -73,11 +64,6 @@ impl RaftElection {
         self.term
     }
 
-    /// How long it waits for a leader.
-    pub fn election_timeout(&self) -> Duration {
-        self.patience
-    }
-
     /// Remembers where the log ends.
     pub fn update_log(&mut self, last_log_index: u64, last_log_term: u64) {
         self.log_index = last_log_index;
@@ -88,7 +74,6 @@ impl RaftElection {
     pub fn start_election(&mut self) -> RequestVote {
         self.term += 1;
         self.ballots.insert(self.term, self.id);
-        self.patience = Self::draw();
         // Half of the nodes, rounded down, have to join the candidate.
         let missing = self.others.len().div_ceil(2);
         self.role = match missing {
@@ -143,20 +128,10 @@ impl RaftElection {
     }
 
     /// Moves on to a later term.
-    pub fn observe_term(&mut self, term: u64) {
+    fn observe_term(&mut self, term: u64) {
         if term > self.term {
             self.term = term;
             self.role = Role::Follower;
         }
-    }
-
-    /// Follows a leader, unless its term is over.
-    pub fn observe_leader(&mut self, term: u64) -> bool {
-        let is_current = term >= self.term;
-        if is_current {
-            self.term = term;
-            self.role = Role::Follower;
-        }
-        is_current
     }
 }
