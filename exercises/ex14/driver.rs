@@ -5,9 +5,9 @@ mod dht;
 mod nodes;
 mod transport;
 
-use conversions::{contact, from_api, ids, member, sorted_contacts, to_api};
-use ex14::{Dht, KBucket, KademliaMessage, KademliaNode, Key, NodeId, RoutingTable};
-use ex14_protocol::{Contact, ErrorKind, Found, Id, K, Kademlia, Message, REQUESTER, Stored, node_id};
+use conversions::{contact, from_api, ids, member, sorted_ids, to_api};
+use ex14::{Dht, KBucket, KademliaNode, NodeId, RoutingTable};
+use ex14_protocol::{ErrorKind, Found, Id, K, Kademlia, Message, REQUESTER, Stored, node_id};
 use runner::aio::{Flavor, Runtime};
 use runner::trace;
 use std::sync::{Arc, Mutex};
@@ -17,7 +17,10 @@ use transport::{Network, lock};
 pub struct Driver {
     bucket: KBucket,
     table: RoutingTable,
+    lone_node: Option<KademliaNode>,
     dht: Option<Dht>,
+    /// The runtime of the `Dht`. Its clock is real, because a `Dht` may use sockets.
+    dht_runtime: Option<Runtime>,
     network: Arc<Mutex<Network>>,
     runtime: Runtime,
 }
@@ -27,9 +30,11 @@ impl Default for Driver {
         Self {
             bucket: KBucket::new(K),
             table: RoutingTable::new(NodeId([0; 32]), K),
+            lone_node: None,
             dht: None,
+            dht_runtime: None,
             network: Arc::default(),
-            runtime: Runtime::new(Flavor::CurrentThread),
+            runtime: Runtime::new(Flavor::Paused),
         }
     }
 }
@@ -63,24 +68,16 @@ impl Kademlia for Driver {
         Id(NodeId::from_public_key(&key).0)
     }
 
-    fn key(&mut self, data: Vec<u8>) -> Id {
-        Id(Key::from_bytes(&data).0)
-    }
-
-    fn key_as_id(&mut self, key: Id) -> Id {
-        Id(Key(key.0).to_node_id().0)
-    }
-
     fn bucket(&mut self, k: u16) {
         self.bucket = KBucket::new(usize::from(k));
     }
 
-    fn bucket_add(&mut self, id: Id, address_set: u8) {
-        self.bucket.add(contact(id, address_set));
+    fn bucket_add(&mut self, id: Id) {
+        self.bucket.add(contact(id));
     }
 
-    fn bucket_nodes(&mut self) -> Vec<Contact> {
-        sorted_contacts(self.bucket.nodes())
+    fn bucket_nodes(&mut self) -> Vec<Id> {
+        sorted_ids(self.bucket.nodes())
     }
 
     fn bucket_full(&mut self) -> bool {
@@ -91,16 +88,16 @@ impl Kademlia for Driver {
         self.table = RoutingTable::new(NodeId(local.0), usize::from(k));
     }
 
-    fn table_add(&mut self, id: Id, address_set: u8) {
-        self.table.add(contact(id, address_set));
+    fn table_add(&mut self, id: Id) {
+        self.table.add(contact(id));
     }
 
     fn table_closest(&mut self, target: Id, count: u16) -> Vec<Id> {
         ids(&self.table.closest(&NodeId(target.0), usize::from(count)))
     }
 
-    fn table_all(&mut self) -> Vec<Contact> {
-        sorted_contacts(&self.table.all_nodes())
+    fn table_all(&mut self) -> Vec<Id> {
+        sorted_ids(&self.table.all_nodes())
     }
 
     fn table_bucket(&mut self, id: Id) -> usize {
@@ -129,38 +126,23 @@ impl Kademlia for Driver {
         lock(&self.network).dying_at_store.insert(node_id(node));
     }
 
-    fn standalone(&mut self, node: u16) {
-        let id = node_id(node);
-        let created = KademliaNode::new(NodeId(id.0));
-        lock(&self.network).nodes.insert(id, created);
+    fn receive(&mut self, from: u16, message: Message) -> Option<Message> {
+        let reply = self.runtime.block_on(async {
+            let node = self.lone_node.get_or_insert_with(|| KademliaNode::new(member(0).id));
+            node.handle_message(member(from), to_api(message))
+        });
+        reply.and_then(from_api)
     }
 
-    fn ping_from(&mut self, node: u16, from: Id, address_set: u8) {
-        nodes::receive(self, node, contact(from, address_set), KademliaMessage::Ping);
-    }
-
-    fn addresses_of(&mut self, node: u16, id: Id) -> Option<Vec<String>> {
-        let request = to_api(Message::FindNode(id));
-        let reply = nodes::receive(self, node, member(REQUESTER), request)?;
-        let KademliaMessage::NodesFound { nodes: listed } = reply else {
-            return None;
-        };
-
-        let contact = listed.into_iter().find(|contact| contact.id.0 == id.0)?;
-        Some(contact.addresses)
+    fn knows(&mut self, node: u16, other: u16) -> bool {
+        let id = node_id(other);
+        let reply = self.handle(node, node_id(REQUESTER), Message::FindNode(id));
+        matches!(reply, Some(Message::NodesFound(listed)) if listed.contains(&id))
     }
 
     fn handle(&mut self, node: u16, from: Id, message: Message) -> Option<Message> {
-        let reply = nodes::receive(self, node, contact(from, 1), to_api(message));
-        reply.map(from_api)
-    }
-
-    fn count_lost_values(&mut self, node: u16, keys: u32) -> usize {
-        nodes::count_lost_values(self, node, keys)
-    }
-
-    fn count_lost_puts(&mut self, node: u16, keys: u32) -> usize {
-        nodes::count_lost_puts(self, node, keys)
+        let reply = nodes::receive(self, node, contact(from), to_api(message));
+        reply.and_then(from_api)
     }
 
     fn find(&mut self, node: u16, target: Id) -> Found {
@@ -181,10 +163,6 @@ impl Kademlia for Driver {
 
     fn dht_fetch(&mut self, key: Id) -> Result<Vec<u8>, ErrorKind> {
         dht::fetch(self, key)
-    }
-
-    fn count_lost_items(&mut self, items: u32) -> usize {
-        dht::count_lost_items(self, items)
     }
 
     fn dht_peers(&mut self) -> usize {

@@ -24,8 +24,5 @@ use ex14_protocol::Script;
 
 judge::main!(crate::driver::Driver);
 
-/// The length of a value that a `u16` cannot count.
-const LONG_VALUE: usize = 65_537;
-
 const VALUE_RULE: &str = "R11: `get` finds a value that was put, as long as a node that stores it is alive.";
 const FAILURE_RULE: &str = "R9: the next closest nodes take the place of those that do not answer.";

@@ -16,12 +16,6 @@ pub const FIRST_SIMILAR: u16 = 256;
 /// The number of a node that sends requests but belongs to no network.
 pub const REQUESTER: u16 = 200;
 
-/// The address set without any address. See [`addresses`].
-pub const NO_ADDRESSES: u8 = 0;
-
-/// The address set with 20 addresses. See [`addresses`].
-pub const MANY_ADDRESSES: u8 = 255;
-
 /// The bytes of an identifier or of a key.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Id(pub [u8; 32]);
@@ -41,15 +35,6 @@ impl fmt::Debug for Id {
         let digits: String = self.0.iter().map(|byte| format!("{byte:02x}")).collect();
         write!(f, "id(\"{digits}\")")
     }
-}
-
-/// A `NodeAddr`.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub struct Contact {
-    /// The ID of the node.
-    pub id: Id,
-    /// The addresses of the node.
-    pub addresses: Vec<String>,
 }
 
 /// The results of `Dht::store`, and of a `fetch` of the returned key.
@@ -89,10 +74,8 @@ pub enum Message {
 pub enum ErrorKind {
     /// `NotFound`.
     NotFound,
-    /// `Network`.
-    Network,
-    /// `BootstrapFailed`.
-    BootstrapFailed,
+    /// Any other error.
+    Other,
 }
 
 /// The result and the requests of a lookup.
@@ -100,27 +83,17 @@ pub enum ErrorKind {
 pub struct Found {
     /// The returned nodes, in order.
     pub nodes: Vec<Id>,
-    /// The recipients of the requests, in order.
-    pub asked: Vec<Id>,
+    /// The number of requests.
+    pub requests: usize,
     /// The most requests in flight at once.
     pub max_in_flight: usize,
 }
 
-/// Returns the addresses that the number `address_set` stands for. Each set has one address, except
-/// [`NO_ADDRESSES`] and [`MANY_ADDRESSES`], and no two sets share an address.
+/// Returns the addresses of a node. Nothing listens there.
 #[must_use]
-pub fn addresses(address_set: u8) -> Vec<String> {
-    const FIRST_PORT: u16 = 4001;
-
-    let count = match address_set {
-        NO_ADDRESSES => 0,
-        MANY_ADDRESSES => 20,
-        _ => 1,
-    };
-    let ports = FIRST_PORT..FIRST_PORT + count;
-    ports
-        .map(|port| format!("/ip4/127.0.0.{address_set}/tcp/{port}"))
-        .collect()
+pub fn addresses(id: Id) -> Vec<String> {
+    let Id([first, second, .., last]) = id;
+    vec![format!("/ip4/127.{first}.{second}.{last}/tcp/4001")]
 }
 
 /// Returns an ID that depends only on `seed`. Each byte is an output of the generator SplitMix64.
@@ -169,30 +142,29 @@ runner::protocol! {
         fn random(count: u16) -> Vec<Id> => "(0..{count}).map(|_| NodeId::random())";
         /// Calls `NodeId::from_public_key`.
         fn public_key_id(key: Vec<u8>) -> Id => "NodeId::from_public_key(&{key:?})";
-        /// Calls `Key::from_bytes`.
-        fn key(data: Vec<u8>) -> Id => "Key::from_bytes(&{data:?})";
-        /// Calls `Key::to_node_id`.
-        fn key_as_id(key: Id) -> Id => "Key({key:?}).to_node_id()";
 
         /// Replaces the bucket with an empty one.
         fn bucket(k: u16) => "let mut bucket = KBucket::new({k});";
         /// Adds a contact to the bucket.
-        fn bucket_add(id: Id, address_set: u8) => { format!("bucket.add(/* {id:?} at {:?} */);", addresses(*address_set)) };
+        fn bucket_add(id: Id) => "bucket.add({id:?});";
         /// Returns the contacts of the bucket, sorted.
-        fn bucket_nodes() -> Vec<Contact> => "bucket.nodes() /* sorted */";
+        fn bucket_nodes() -> Vec<Id> => "bucket.nodes() /* sorted */";
         /// Returns whether the bucket is full.
         fn bucket_full() -> bool => "bucket.is_full()";
 
         /// Replaces the table with an empty one.
         fn table(local: Id, k: u16) => "let mut table = RoutingTable::new({local:?}, {k});";
         /// Adds a contact to the table.
-        fn table_add(id: Id, address_set: u8) => { format!("table.add(/* {id:?} at {:?} */);", addresses(*address_set)) };
+        fn table_add(id: Id) => "table.add({id:?});";
         /// Returns the closest contacts, in order.
         fn table_closest(target: Id, count: u16) -> Vec<Id> => "table.closest(&{target:?}, {count})";
         /// Returns all contacts of the table, sorted.
-        fn table_all() -> Vec<Contact> => "table.all_nodes() /* sorted */";
+        fn table_all() -> Vec<Id> => "table.all_nodes() /* sorted */";
         /// Calls `bucket_index`.
         fn table_bucket(id: Id) -> usize => "table.bucket_index(&{id:?})";
+
+        /// Passes a message to a node that `KademliaNode::new` has made with the ID of n0.
+        fn receive(from: u16, message: Message) -> Option<Message> => "n0.handle_message(n{from}, {message:?})";
 
         /// Makes a network of nodes that know each other as well as their buckets allow.
         fn network(size: u16) => "// a network of {size} nodes, each pinged by up to 20 others of every prefix length";
@@ -204,19 +176,10 @@ runner::protocol! {
         fn revive(node: u16) => "// n{node} answers again";
         /// Makes a node die when it is next sent a `Store`.
         fn kill_at_store(node: u16) => "// n{node} will die just before it receives a Store";
-        /// Creates a node without a network.
-        fn standalone(node: u16) => "let mut n{node} = KademliaNode::new(/* the ID of n{node} */);";
-        /// Pings a node from the given addresses.
-        fn ping_from(node: u16, from: Id, address_set: u8) => { format!("n{node}.handle_message(/* {from:?} at {:?} */, Ping);", addresses(*address_set)) };
-        /// Returns the addresses that a node reports for a contact.
-        fn addresses_of(node: u16, id: Id) -> Option<Vec<String>> => "n{node}.handle_message(n200, FindNode({id:?})) /* the addresses listed for {id:?} */";
+        /// Returns whether a node lists another node among its contacts.
+        fn knows(node: u16, other: u16) -> bool => "n{node}.handle_message(n200, FindNode(n{other})) /* whether it lists n{other} */";
         /// Passes a message to a node.
         fn handle(node: u16, from: Id, message: Message) -> Option<Message> => "n{node}.handle_message({from:?}, {message:?})";
-        /// Stores values under many keys at a node. Returns how many it then does not return.
-        fn count_lost_values(node: u16, keys: u32) -> usize => "/* for {keys} keys */ n{node}.handle_message(n1, Store(..)); /* then the keys without a ValueFound from */ n{node}.handle_message(n1, FindValue(..))";
-        /// Puts values under many keys at a node. Returns how many acknowledged ones it then does
-        /// not get.
-        fn count_lost_puts(node: u16, keys: u32) -> usize => "/* for {keys} keys */ n{node}.put(..).await; /* then the keys without a value from */ n{node}.get(..).await";
         /// Calls `find_node`.
         fn find(node: u16, target: Id) -> Found => "n{node}.find_node({target:?}).await";
         /// Calls `put`. Returns the nodes that a `Store` has reached, sorted.
@@ -228,9 +191,6 @@ runner::protocol! {
         fn dht(data: Vec<u8>) -> Stored => "{{ let key = dht.store(&{data:?}).await?; (key, dht.fetch(&key).await) }}";
         /// Fetches a key from the `Dht`.
         fn dht_fetch(key: Id) -> Result<Vec<u8>, ErrorKind> => "dht.fetch(&Key({key:?})).await";
-        /// Stores many items with the `Dht`. Returns how many acknowledged ones it then does not
-        /// fetch.
-        fn count_lost_items(items: u32) -> usize => "/* for {items} items */ dht.store(..).await; /* then the items that do not come back from */ dht.fetch(..).await";
         /// Calls `known_peers`.
         fn dht_peers() -> usize => "dht.known_peers()";
     }

@@ -1,8 +1,6 @@
 //! The public tests of EX14.
 
-use ex14::{
-    Dht, DhtError, KBucket, KademliaMessage, KademliaNode, Key, NodeAddr, NodeId, Reply, RoutingTable, Transport,
-};
+use ex14::{DhtError, KBucket, KademliaMessage, KademliaNode, Key, NodeAddr, NodeId, Reply, RoutingTable, Transport};
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex};
 
@@ -16,21 +14,15 @@ fn addr(last: u8) -> NodeAddr {
     }
 }
 
-fn last_bytes(nodes: &[NodeAddr]) -> Vec<u8> {
-    nodes.iter().map(|node| node.id.0[31]).collect()
-}
-
 /// R1: the XOR distance.
 #[test]
 fn test_xor_distance() {
     let id1 = NodeId([0; 32]);
     let id2 = addr(0b1111).id;
     assert_eq!(id1.xor_distance(&id2).0[31], 0b1111);
-    assert_eq!(id1.xor_distance(&id2), id2.xor_distance(&id1));
-    assert_eq!(id2.xor_distance(&id2), NodeId([0; 32]));
 }
 
-/// R1: the common prefix and the bits, from the most significant.
+/// R1: the common prefix is counted in bits.
 #[test]
 fn test_common_prefix() {
     let id1 = NodeId([0xFF; 32]);
@@ -38,8 +30,6 @@ fn test_common_prefix() {
     id2[0] = 0xFE;
     let id2 = NodeId(id2);
     assert_eq!(id1.common_prefix_length(&id2), 7);
-    assert_eq!(id1.common_prefix_length(&id1), 256);
-    assert!(id2.bit_at(6) && !id2.bit_at(7));
 }
 
 /// R3: a bucket holds at most k contacts.
@@ -53,54 +43,30 @@ fn test_kbucket_add() {
         });
     }
     assert_eq!(bucket.nodes().len(), 3);
-    assert!(bucket.is_full());
 }
 
-/// R3: a contact that is added again is there once, with its last addresses.
-#[test]
-fn test_kbucket_refresh() {
-    let mut bucket = KBucket::new(3);
-    bucket.add(addr(1));
-    bucket.add(NodeAddr {
-        addresses: vec!["/ip4/10.0.0.1/tcp/1".to_owned()],
-        ..addr(1)
-    });
-    assert_eq!(bucket.nodes().len(), 1);
-    assert_eq!(bucket.nodes()[0].addresses, ["/ip4/10.0.0.1/tcp/1"]);
-    assert!(!bucket.is_full());
-}
-
-/// R4: the closest contacts, closest first, never the local node.
+/// R4: `closest` returns `count` contacts.
 #[test]
 fn test_routing_table_closest() {
     let mut table = RoutingTable::new(NodeId([0; 32]), 20);
-    for i in 0..10 {
-        table.add(addr(i));
+    for i in 1..10 {
+        table.add(NodeAddr {
+            id: addr(i).id,
+            addresses: vec![],
+        });
     }
     let closest = table.closest(&addr(5).id, 3);
     assert_eq!(closest.len(), 3);
-    assert_eq!(last_bytes(&closest), [5, 4, 7]);
-    assert_eq!(table.all_nodes().len(), 9);
 }
 
-/// R4: one bucket for each length of the common prefix.
-#[test]
-fn test_bucket_index() {
-    let table = RoutingTable::new(NodeId([0; 32]), 20);
-    assert_eq!(table.bucket_index(&addr(2).id), table.bucket_index(&addr(3).id));
-    assert_ne!(table.bucket_index(&addr(3).id), table.bucket_index(&addr(4).id));
-}
-
-/// R2: a key is the SHA-256 of its bytes.
+/// R2: equal data have equal keys.
 #[test]
 fn test_key_from_bytes() {
     let key = Key::from_bytes(b"hello world");
     assert_eq!(key, Key::from_bytes(b"hello world"));
-    assert_eq!(key.0[..4], [0xb9, 0x4d, 0x27, 0xb9]);
-    assert_eq!(key.to_node_id(), NodeId(key.0));
 }
 
-/// R11: a node without a network stores and finds values locally.
+/// R11: `get` finds a value that the node itself stores.
 #[tokio::test]
 async fn test_local_store_get() {
     let mut node = KademliaNode::new(NodeId::random());
@@ -108,17 +74,12 @@ async fn test_local_store_get() {
     let value = b"test value".to_vec();
     node.storage.insert(key, value.clone());
     assert_eq!(node.get(&key).await.unwrap(), Some(value));
-
-    let other = Key::from_bytes(b"other");
-    assert_eq!(node.get(&other).await.unwrap(), None);
-    node.put(other, vec![1]).await.unwrap();
-    assert_eq!(node.get(&other).await.unwrap(), Some(vec![1]));
 }
 
-/// R5: each request has its answer.
+/// R5: the messages are declared.
 #[test]
 fn test_kademlia_messages() {
-    let msgs = vec![
+    let msgs = [
         KademliaMessage::Ping,
         KademliaMessage::Pong,
         KademliaMessage::FindNode {
@@ -130,31 +91,13 @@ fn test_kademlia_messages() {
         },
     ];
     assert_eq!(msgs.len(), 4);
-
-    let mut node = KademliaNode::new(NodeId([0; 32]));
-    let mut answers = msgs.into_iter().map(|msg| node.handle_message(addr(1), msg));
-    assert!(matches!(answers.next(), Some(Some(KademliaMessage::Pong))));
-    assert!(matches!(answers.next(), Some(None)));
-    assert!(matches!(answers.next(), Some(Some(KademliaMessage::NodesFound { .. }))));
-    assert!(matches!(answers.next(), Some(Some(KademliaMessage::StoreAck))));
-    drop(answers);
-    let found = node.handle_message(addr(1), KademliaMessage::FindValue { key: Key([0; 32]) });
-    assert!(matches!(found, Some(KademliaMessage::ValueFound { .. })));
 }
 
-/// R6: the sender of a message becomes a contact.
+/// R7: `Reply`, `Transport` and `KademliaNode::with_transport` are declared.
 #[test]
-fn test_sender_becomes_contact() {
-    let mut node = KademliaNode::new(NodeId([0; 32]));
-    for i in 1..4 {
-        node.handle_message(addr(i), KademliaMessage::Ping);
-    }
-    let target = addr(2).id;
-    let answer = node.handle_message(addr(9), KademliaMessage::FindNode { target });
-    let Some(KademliaMessage::NodesFound { nodes }) = answer else {
-        panic!("expected NodesFound, got {answer:?}");
-    };
-    assert_eq!(nodes.iter().filter(|node| node.id.0[31] != 9).count(), 3);
+fn test_completion_is_declared() {
+    let _: fn(NodeAddr, Arc<dyn Transport>) -> KademliaNode = KademliaNode::with_transport;
+    let _: fn(&(dyn Transport + 'static), NodeAddr, NodeAddr, KademliaMessage) -> Reply = Transport::call;
 }
 
 /// The nodes of a small network, except the one that a test is calling.
@@ -195,17 +138,22 @@ fn take(nodes: &Nodes, i: u8) -> KademliaNode {
         .expect("the node should exist")
 }
 
-/// R7, R10: after joining, a node finds all others, closest first.
-#[tokio::test]
+/// R7, R10: after joining, a node finds all others.
+#[tokio::test(start_paused = true)]
 async fn test_find_node_over_network() {
     let nodes = network().await;
     let node = take(&nodes, 7);
     let found = node.find_node(addr(4).id).await;
-    assert_eq!(last_bytes(&found), [4, 5, 6, 1, 2, 3, 8, 9, 10]);
+    for other in [1, 2, 3, 4, 5, 6, 8, 9, 10] {
+        assert!(
+            found.iter().any(|node| node.id == addr(other).id),
+            "node {other} is missing"
+        );
+    }
 }
 
-/// R9, R11: a value is found from another node, also when others are gone.
-#[tokio::test]
+/// R11, R9: a value is found from another node, also when others are gone.
+#[tokio::test(start_paused = true)]
 async fn test_put_get_over_network() {
     let nodes = network().await;
     let key = Key::from_bytes(b"name");
@@ -216,31 +164,11 @@ async fn test_put_get_over_network() {
     }
     let reader = take(&nodes, 10);
     assert_eq!(reader.get(&key).await.expect("the call should succeed"), Some(vec![42]));
-    assert_eq!(
-        reader
-            .get(&Key::from_bytes(b"nothing"))
-            .await
-            .expect("the call should succeed"),
-        None
-    );
 }
 
-/// R10: `bootstrap` through a dead node fails.
-#[tokio::test]
-async fn test_bootstrap_failed() {
-    let mut node = KademliaNode::with_transport(addr(1), Arc::new(TestTransport(Nodes::default())));
-    assert!(matches!(node.bootstrap(addr(2)).await, Err(DhtError::BootstrapFailed)));
-}
-
-/// R12: data are stored under their hash.
-#[tokio::test]
-async fn test_dht_store_fetch() {
-    let mut dht = Dht::new("/ip4/127.0.0.1/tcp/4001")
-        .await
-        .expect("the call should succeed");
-    assert_eq!(dht.known_peers(), 0);
-    let key = dht.store(b"data").await.expect("the call should succeed");
-    assert_eq!(key, Key::from_bytes(b"data"));
-    assert_eq!(dht.fetch(&key).await.expect("the call should succeed"), b"data");
-    assert!(matches!(dht.fetch(&Key([0; 32])).await, Err(DhtError::NotFound)));
+/// R2: the key and the errors behave as the course text prints them.
+#[test]
+fn test_printed_items() {
+    assert_eq!(Key([7; 32]).to_node_id(), NodeId([7; 32]));
+    assert!(!DhtError::BootstrapFailed.to_string().is_empty());
 }

@@ -7,7 +7,7 @@ use runner::Work;
 runner::workloads! { closest }
 
 /// Finds the 20 closest of `size` contacts for each of 20 targets. Returns a checksum of the
-/// farthest contact in each result.
+/// results.
 fn closest(size: usize) -> Work {
     const TARGET_SEEDS: std::ops::Range<u64> = 5000..5020;
     let id_from = |seed| NodeId(pseudo_random_id(seed).0);
@@ -16,7 +16,7 @@ fn closest(size: usize) -> Work {
     for seed in 1..=size as u64 {
         table.add(NodeAddr {
             id: id_from(seed),
-            addresses: addresses(1),
+            addresses: addresses(pseudo_random_id(seed)),
         });
     }
     let targets: Vec<NodeId> = TARGET_SEEDS.map(id_from).collect();
@@ -24,8 +24,8 @@ fn closest(size: usize) -> Work {
     runner::work(move || {
         let mut checksum = 0;
         for target in &targets {
-            if let Some(farthest) = table.closest(target, K).pop() {
-                checksum += u64::from(farthest.id.0[0]) + 1;
+            for contact in table.closest(target, K) {
+                checksum += u64::from(contact.id.0[0]) + 1;
             }
         }
         checksum

@@ -4,14 +4,21 @@ use super::Driver;
 use super::conversions::error_kind;
 use ex14::{Dht, Key};
 use ex14_protocol::{ErrorKind, Id, Stored};
-use runner::aio::Runtime;
+use runner::aio::{Flavor, Runtime};
+
+/// The addresses that `Dht::new` gets until it accepts one. The course text gives no format.
+const LISTEN_ADDRESSES: [&str; 3] = ["/ip4/127.0.0.1/tcp/0", "127.0.0.1:0", "/ip4/127.0.0.1/tcp/4001"];
 
 /// Returns the `Dht` with the runtime for its calls. Creates the `Dht` on first use.
 fn get_or_create(driver: &mut Driver) -> (&Runtime, &mut Dht) {
-    let Driver { runtime, dht, .. } = driver;
-    let dht = dht.get_or_insert_with(|| {
-        let created = runtime.block_on(Dht::new("/ip4/127.0.0.1/tcp/4001"));
-        created.unwrap_or_else(|error| panic!("Dht::new: {error}"))
+    let runtime = driver
+        .dht_runtime
+        .get_or_insert_with(|| Runtime::new(Flavor::CurrentThread));
+    let dht = driver.dht.get_or_insert_with(|| {
+        let created = LISTEN_ADDRESSES
+            .into_iter()
+            .find_map(|address| runtime.block_on(Dht::new(address)).ok());
+        created.unwrap_or_else(|| panic!("Dht::new refuses each of {LISTEN_ADDRESSES:?}"))
     });
     (runtime, dht)
 }
@@ -32,29 +39,6 @@ pub(super) fn store_and_fetch(driver: &mut Driver, data: &[u8]) -> Stored {
 pub(super) fn fetch(driver: &mut Driver, key: Id) -> Result<Vec<u8>, ErrorKind> {
     let (runtime, dht) = get_or_create(driver);
     runtime.block_on(dht.fetch(&Key(key.0))).map_err(error_kind)
-}
-
-/// Stores `items` different items. Returns how many of the acknowledged items `fetch` then does not
-/// return.
-pub(super) fn count_lost_items(driver: &mut Driver, items: u32) -> usize {
-    let (runtime, dht) = get_or_create(driver);
-    runtime.block_on(async {
-        let mut acknowledged = Vec::new();
-        for data in (0..items).map(u32::to_le_bytes) {
-            if let Ok(key) = dht.store(&data).await {
-                acknowledged.push((key, data));
-            }
-        }
-
-        let mut lost = 0;
-        for (key, data) in acknowledged {
-            let is_kept = dht.fetch(&key).await.is_ok_and(|fetched| fetched == data);
-            if !is_kept {
-                lost += 1;
-            }
-        }
-        lost
-    })
 }
 
 pub(super) fn known_peers(driver: &mut Driver) -> usize {

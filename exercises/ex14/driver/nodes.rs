@@ -1,31 +1,16 @@
 //! Steps on the nodes of the simulated network.
 
 use super::Driver;
-use super::conversions::{error_kind, ids, label, member, numbered_key};
-use super::transport::{Requests, TestTransport, finish_requests, lock, no_answer};
+use super::conversions::{error_kind, ids, label, member};
+use super::transport::{Requests, TestTransport, lock, no_answer};
 use ex14::{KademliaMessage, KademliaNode, Key, NodeAddr, NodeId};
 use ex14_protocol::{ErrorKind, Found, Id, K, node_id};
 use runner::trace;
 use std::sync::Arc;
+use std::time::Duration;
 
-/// Lets a single node be checked in a submission that has only the course text's constructor.
-/// An inherent `KademliaNode::with_transport` takes precedence over this one.
-#[allow(dead_code, reason = "the reference has the inherent function")]
-trait WithoutTransport {
-    fn with_transport(local: NodeAddr, transport: Arc<TestTransport>) -> KademliaNode {
-        lock(&transport.network).lacks_transport = true;
-        KademliaNode::new(local.id)
-    }
-}
-
-impl WithoutTransport for KademliaNode {}
-
-/// Ends the check as not compiled if an existing node has no transport.
-fn require_transport(driver: &Driver) {
-    if lock(&driver.network).lacks_transport {
-        runner::unavailable("a network of several nodes needs `KademliaNode::with_transport`");
-    }
-}
+/// The virtual time in which the requests that a call has left running finish.
+const SETTLING_TIME: Duration = Duration::from_millis(10);
 
 /// Adds the node with this number to the network, unless it exists.
 fn create(driver: &Driver, number: u16) {
@@ -36,12 +21,13 @@ fn create(driver: &Driver, number: u16) {
     if lock(&driver.network).nodes.contains_key(&id) {
         return;
     }
-    require_transport(driver);
 
     let transport = Arc::new(TestTransport {
         network: Arc::clone(&driver.network),
     });
-    let node = KademliaNode::with_transport(member(number), transport);
+    let node = driver
+        .runtime
+        .block_on(async { KademliaNode::with_transport(member(number), transport) });
     lock(&driver.network).nodes.insert(id, node);
 }
 
@@ -101,10 +87,10 @@ fn fill_buckets(node: &mut KademliaNode, number: usize, members: &[NodeAddr]) {
 pub(super) fn join(driver: &Driver, number: u16, through: u16) -> Result<(), ErrorKind> {
     create(driver, through);
     let mut node = take(driver, number);
-    require_transport(driver);
 
     trace::local(format_args!("n{number}"), "bootstrap");
     let result = driver.runtime.block_on(node.bootstrap(member(through)));
+    driver.runtime.advance(SETTLING_TIME);
     give_back(driver, number, node);
     result.map_err(error_kind)
 }
@@ -125,56 +111,6 @@ pub(super) fn receive(
     response
 }
 
-/// Sends a node a `Store` for each of `key_count` keys. Returns the number of these keys for which
-/// `FindValue` then finds no value.
-pub(super) fn count_lost_values(driver: &Driver, number: u16, key_count: u32) -> usize {
-    let sender = member(1);
-    let mut node = take(driver, number);
-
-    let mut lost = 0;
-    driver.runtime.block_on(async {
-        for key in (0..key_count).map(numbered_key) {
-            node.handle_message(sender.clone(), KademliaMessage::Store { key, value: vec![1] });
-        }
-
-        for key in (0..key_count).map(numbered_key) {
-            let response = node.handle_message(sender.clone(), KademliaMessage::FindValue { key });
-            if !matches!(response, Some(KademliaMessage::ValueFound { .. })) {
-                lost += 1;
-            }
-        }
-    });
-
-    give_back(driver, number, node);
-    lost
-}
-
-/// Calls `put` for each of `key_count` keys. Returns the number of acknowledged keys for which
-/// `get` then finds no value.
-pub(super) fn count_lost_puts(driver: &Driver, number: u16, key_count: u32) -> usize {
-    let mut node = take(driver, number);
-
-    let mut lost = 0;
-    driver.runtime.block_on(async {
-        let mut acknowledged = Vec::new();
-        for key_number in 0..key_count {
-            if node.put(numbered_key(key_number), vec![1]).await.is_ok() {
-                acknowledged.push(key_number);
-            }
-        }
-
-        for key_number in acknowledged {
-            let result = node.get(&numbered_key(key_number)).await;
-            if !matches!(result, Ok(Some(_))) {
-                lost += 1;
-            }
-        }
-    });
-
-    give_back(driver, number, node);
-    lost
-}
-
 /// Calls `find_node`, and returns its result with the requests that it made.
 pub(super) fn find(driver: &Driver, number: u16, target: Id) -> Found {
     let node = take(driver, number);
@@ -182,33 +118,30 @@ pub(super) fn find(driver: &Driver, number: u16, target: Id) -> Found {
 
     let found = driver.runtime.block_on(node.find_node(NodeId(target.0)));
     // Otherwise the next lookup would count abandoned requests as in flight.
-    driver.runtime.block_on(finish_requests());
+    driver.runtime.advance(SETTLING_TIME);
     give_back(driver, number, node);
 
     let network = lock(&driver.network);
     Found {
         nodes: ids(&found),
-        asked: network.requests.recipients.clone(),
+        requests: network.requests.count,
         max_in_flight: network.requests.max_in_flight,
     }
 }
 
-/// Calls `put`, and returns the recipients of `Store`, sorted. A `Store` counts if it started
-/// before `put` returned, and was not dropped before it arrived.
+/// Calls `put`, and returns the nodes that a `Store` has reached, sorted.
 pub(super) fn put(driver: &Driver, number: u16, key: Id, value: Vec<u8>) -> Result<Vec<Id>, ErrorKind> {
     let mut node = take(driver, number);
     trace::local(format_args!("n{number}"), "put");
 
     let result = driver.runtime.block_on(node.put(Key(key.0), value));
-    let mut recipients: Vec<Id> = lock(&driver.network).requests.stores_started.iter().copied().collect();
 
-    driver.runtime.block_on(finish_requests());
+    driver.runtime.advance(SETTLING_TIME);
     give_back(driver, number, node);
     result.map_err(error_kind)?;
 
     let network = lock(&driver.network);
-    recipients.retain(|recipient| network.requests.stores_arrived.contains(recipient));
-    Ok(recipients)
+    Ok(network.requests.stores_arrived.iter().copied().collect())
 }
 
 pub(super) fn get(driver: &Driver, number: u16, key: Id) -> Result<Option<Vec<u8>>, ErrorKind> {

@@ -21,8 +21,6 @@ pub(super) struct Network {
     pub(super) dead: VecSet<Id>,
     /// The nodes that die when the next `Store` reaches them.
     pub(super) dying_at_store: VecSet<Id>,
-    /// Whether a node was created without a transport, because `with_transport` is missing.
-    pub(super) lacks_transport: bool,
     pub(super) caller: Option<Id>,
     pub(super) requests: Requests,
     /// The number of counted requests that have started, and are neither finished nor dropped.
@@ -32,10 +30,7 @@ pub(super) struct Network {
 /// The requests other than pings that the caller has started during the current step.
 #[derive(Default)]
 pub(super) struct Requests {
-    /// The recipient of each request, in order.
-    pub(super) recipients: Vec<Id>,
-    /// The recipients of the `Store` requests.
-    pub(super) stores_started: VecSet<Id>,
+    pub(super) count: usize,
     /// The recipients of the `Store` requests that were not dropped on their way.
     pub(super) stores_arrived: VecSet<Id>,
     pub(super) max_in_flight: usize,
@@ -66,7 +61,7 @@ struct InFlight {
 impl InFlight {
     /// Records the start of a request. Returns `None` if the request does not count: it is not the
     /// caller's, or it is a ping, with which a node may probe old contacts at any time.
-    fn start(shared: &Arc<Mutex<Network>>, sender: Id, recipient: Id, message: &KademliaMessage) -> Option<Self> {
+    fn start(shared: &Arc<Mutex<Network>>, sender: Id, message: &KademliaMessage) -> Option<Self> {
         let mut network = lock(shared);
         if network.caller != Some(sender) || matches!(message, KademliaMessage::Ping) {
             return None;
@@ -75,10 +70,7 @@ impl InFlight {
         network.in_flight += 1;
         network.requests.max_in_flight = network.requests.max_in_flight.max(network.in_flight);
 
-        network.requests.recipients.push(recipient);
-        if matches!(message, KademliaMessage::Store { .. }) {
-            network.requests.stores_started.insert(recipient);
-        }
+        network.requests.count += 1;
         Some(Self {
             network: Arc::clone(shared),
         })
@@ -100,7 +92,7 @@ async fn deliver(
     message: KademliaMessage,
 ) -> Result<KademliaMessage, DhtError> {
     let sender = Id(from.id.0);
-    let _in_flight = InFlight::start(&network, sender, recipient, &message);
+    let _in_flight = InFlight::start(&network, sender, &message);
     let arrow = trace::send(
         format_args!("{sender:?}"),
         format_args!("{recipient:?}"),
@@ -144,11 +136,6 @@ async fn yield_times(times: u8) {
     for _ in 0..times {
         tokio::task::yield_now().await;
     }
-}
-
-/// Yields for long enough that the requests which a call has left running can finish.
-pub(super) async fn finish_requests() {
-    yield_times(2 * MAX_YIELDS).await;
 }
 
 pub(super) fn no_answer() -> DhtError {

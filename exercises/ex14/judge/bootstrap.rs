@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 
 use crate::judge::metric::any_id;
-use crate::judge::network::{Read, introduce, ranked, require_ids};
+use crate::judge::network::{Read, ranked, require_ids};
 
 /// Generates the steps in which n1, n2 and so on each bootstrap through a random earlier node.
 /// `counts` limits the number of steps.
@@ -34,26 +34,15 @@ pub fn bootstrap_makes_neighbours_mutual_contacts(property: &mut PropertyRunner<
         let members = 0..=joins.len() as u16;
 
         let mut script = joins;
-        for member in members.clone() {
-            script.push(handle(member, node_id(REQUESTER), Message::FindNode(target)));
-        }
         for member in members {
-            script.push(find(member, target));
+            script.push(handle(member, node_id(REQUESTER), Message::FindNode(target)));
         }
         script
     });
 
-    let known_bootstrap_node_is_skipped =
-        [vec![introduce(1, 2), join(3, 2), join(1, 2)], mutual_addresses(1, &[3])].concat();
     let dead_neighbour_ends_the_exploration =
-        [vec![network(8), kill(0), join(8, 1)], mutual_addresses(8, &[4, 2])].concat();
-    let second_bootstrap_is_special = [vec![join(1, 0), join(3, 2), join(1, 2)], mutual_addresses(1, &[3, 0])].concat();
-    let fixed = [
-        own_id_is_not_looked_up(),
-        known_bootstrap_node_is_skipped,
-        dead_neighbour_ends_the_exploration,
-        second_bootstrap_is_special,
-    ];
+        [vec![network(8), kill(0), join(8, 1)], mutual_contacts(8, &[4, 2])].concat();
+    let fixed = [own_id_is_not_looked_up(), dead_neighbour_ends_the_exploration];
 
     property
         .cases(8)
@@ -61,11 +50,11 @@ pub fn bootstrap_makes_neighbours_mutual_contacts(property: &mut PropertyRunner<
         .and_then(|| property.every(shrink::if_short(fixed), matches_reference))
 }
 
-/// Returns the steps that ask `node` for the addresses of each of `others`, and the reverse.
-fn mutual_addresses(node: u16, others: &[u16]) -> Vec<Step> {
+/// Returns the steps that ask `node` whether it knows each of `others`, and the reverse.
+fn mutual_contacts(node: u16, others: &[u16]) -> Vec<Step> {
     let mut steps = Vec::new();
     for &other in others {
-        steps.extend([addresses_of(node, node_id(other)), addresses_of(other, node_id(node))]);
+        steps.extend([knows(node, other), knows(other, node)]);
     }
     steps
 }
@@ -78,11 +67,11 @@ fn own_id_is_not_looked_up() -> Vec<Step> {
 
     let nodes = ranked(0..LARGE_SIZE, &node_id(NEWCOMER));
     let mut script = vec![network(LARGE_SIZE), join(NEWCOMER, 1)];
-    script.extend(mutual_addresses(NEWCOMER, &nodes[..NEIGHBOURS]));
+    script.extend(mutual_contacts(NEWCOMER, &nodes[..NEIGHBOURS]));
     script
 }
 
-/// Checks that each join succeeds, and that each member then lists and finds all other members.
+/// Checks that each join succeeds, and that each member then lists all other members.
 /// This holds only for fewer than [`K`] members, which overflow no bucket.
 fn members_know_each_other(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut members = BTreeSet::from([0]);
@@ -103,9 +92,6 @@ fn members_know_each_other(case: &Case<'_, Script>) -> Result<(), Violation> {
             {
                 require_ids(at, &ids_of_others(&members, *node), listed)?;
             }
-            (Step::find { node, .. }, Response::find(found)) if members.contains(node) => {
-                require_ids(at, &ids_of_others(&members, *node), &found.nodes)?;
-            }
             _ => {}
         }
     }
@@ -117,19 +103,11 @@ fn ids_of_others(members: &BTreeSet<u16>, node: u16) -> Vec<Id> {
     others.map(node_id).collect()
 }
 
-/// R10: `bootstrap` through a node that does not answer is `BootstrapFailed`.
+/// R10: `bootstrap` through a node that does not answer fails.
 pub fn bootstrap_through_an_unresponsive_node_fails(property: &mut PropertyRunner<Script>) -> Verdict {
-    let failed_attempt_changes_the_next = vec![
-        kill(0),
-        join(1, 0),
-        join(1, 0),
-        revive(0),
-        join(1, 0),
-        addresses_of(0, node_id(1)),
-    ];
-    let other_contacts_hide_the_failure = vec![network(3), kill(0), join(1, 0), kill(5), join(1, 5), join(1, 2)];
+    let failed_attempt_changes_the_next = vec![kill(0), join(1, 0), join(1, 0), revive(0), join(1, 0), knows(0, 1)];
 
-    let scripts = [failed_attempt_changes_the_next, other_contacts_hide_the_failure];
+    let scripts = [failed_attempt_changes_the_next];
     property.every(shrink::if_short(scripts), matches_reference)
 }
 

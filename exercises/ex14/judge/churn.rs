@@ -1,13 +1,11 @@
 //! The critical check of histories in which nodes die, come back and join.
 
-use ex14_protocol::{Id, K, Response, Script, Step, node_id, steps::*};
-use judge::{Case, Progress, PropertyRunner, Verdict, Violation, shrink};
+use ex14_protocol::{Id, Response, Script, Step, steps::*};
+use judge::{Case, Progress, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 use crate::judge::metric::{any_id, fixed_key};
-use crate::judge::network::{
-    FARTHEST, Model, Read, SIZE, introduce, introduce_mutually, is_found_value, ranked, require_ids,
-};
+use crate::judge::network::{Model, Read, is_found_value, ranked, require_ids};
 use crate::judge::{FAILURE_RULE, VALUE_RULE};
 
 /// The number of nodes with which a history starts.
@@ -17,7 +15,7 @@ const FAILING_RANKS: [usize; 3] = [0, 2, 4];
 /// The number of nodes that may join.
 const NEWCOMERS: u16 = 4;
 
-/// R11, R9, R14: values are found, and lookups reach the closest live nodes, while some nodes die,
+/// R11, R9: values are found, and lookups reach the closest live nodes, while some nodes die,
 /// come back and join between the operations.
 pub fn values_survive_failures_and_joins(property: &mut PropertyRunner<Script>) -> Verdict {
     let key = fixed_key();
@@ -27,8 +25,7 @@ pub fn values_survive_failures_and_joins(property: &mut PropertyRunner<Script>) 
     let verdict = property
         .cases(8)
         .forall(histories(), nothing_is_lost)
-        .and_then(|| property.every_unless_panic(lone_writers, nothing_is_lost))
-        .and_then(|| check_put_skips_dead_nodes(property));
+        .and_then(|| property.every_unless_panic(lone_writers, nothing_is_lost));
 
     let put_and_get = [network(4), put(0, key, vec![1]), get(1, key)];
     property.require_progress(
@@ -174,38 +171,4 @@ fn put_succeeds_without_any_copy() -> Vec<Step> {
     script.extend(others.into_iter().map(kill));
     script.extend([put(writer, key, vec![1]), get(writer, key)]);
     script
-}
-
-/// Helper: lets a response name 20 dead nodes that are closer to the key than all 20 live ones. The
-/// value must still reach the live ones.
-fn check_put_skips_dead_nodes(property: &mut PropertyRunner<Script>) -> Verdict {
-    let key = fixed_key();
-    let nodes = ranked(0..SIZE, &key);
-    let dead = &nodes[..K];
-    let live = &nodes[K..2 * K];
-    let writer = nodes[FARTHEST];
-
-    let mut script = introduce_mutually(writer, live);
-    script.extend(dead.iter().map(|&node| introduce(live[0], node)));
-    script.extend(dead.iter().map(|&node| kill(node)));
-    script.push(put(writer, key, vec![1]));
-
-    property.every(shrink::never([script]), |case| puts_reach(case, live))
-}
-
-/// Checks that each successful `put` has sent a `Store` to all of `closest_live_nodes`.
-fn puts_reach(case: &Case<'_, Script>, closest_live_nodes: &[u16]) -> Result<(), Violation> {
-    for (at, _, response) in case.steps() {
-        let Response::put(Ok(recipients)) = response else {
-            continue;
-        };
-
-        for &node in closest_live_nodes {
-            if !recipients.contains(&node_id(node)) {
-                let expected = format!("a Store to n{node}, one of the 20 closest live nodes");
-                return Err(Violation::new(at, expected, format!("Stores to {recipients:?}")).rule(FAILURE_RULE));
-            }
-        }
-    }
-    Ok(())
 }

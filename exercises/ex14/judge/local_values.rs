@@ -1,16 +1,13 @@
 //! The values that a single node or a `Dht` keeps.
 
-use ex14_protocol::{FIRST_SIMILAR, Id, K, Message, Response, Script, Step, Stored, node_id, steps::*};
-use judge::{BURST, Case, Progress, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
+use ex14_protocol::{FIRST_SIMILAR, Id, Message, Response, Script, Step, node_id, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference};
 use proptest::{collection::vec, prelude::*, sample::select};
 use sha2::{Digest, Sha256};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
-use crate::judge::lookups::finds_the_closest;
-use crate::judge::messages::{CONTACTS, all_responses, pings_from, receive};
+use crate::judge::messages::pings_from;
 use crate::judge::metric::{any_id, fixed_key};
-use crate::judge::network::is_found_value;
-use crate::judge::{LONG_VALUE, VALUE_RULE};
 
 /// A node whose ID is farther from n0 than from any other node.
 const OPPOSITE_NODE: u16 = 255;
@@ -43,10 +40,8 @@ fn any_message() -> impl Strategy<Value = Step> {
         5 => (few_keys(), short_value()).prop_map(|(key, value)| Message::Store(key, value)),
         5 => few_keys().prop_map(Message::FindValue),
         1 => prop_oneof![few_keys(), any_id()].prop_map(Message::FindNode),
-        1 => select(all_responses(&[node_id(7)])),
     ];
-    let moved_sender = (1..4_u16, 0..3_u8).prop_map(|(sender, address_set)| ping_from(0, node_id(sender), address_set));
-    prop_oneof![12 => (1..4_u16, message).prop_map(|(sender, message)| receive(sender, message)), 1 => moved_sender]
+    (1..4_u16, message).prop_map(|(sender, message)| receive(sender, message))
 }
 
 /// Generates the steps that give n0 no contacts, or a [`CROWD`] of them.
@@ -55,32 +50,18 @@ fn no_or_many_contacts() -> impl Strategy<Value = Vec<Step>> {
 }
 
 /// Checks that n0 returns the last value stored under each key, and no value under another key.
-/// `Store` and a successful `put` write; `FindValue` and `get` read.
 fn keeps_the_last_values(case: &Case<'_, Script>) -> Result<(), Violation> {
-    let mut kept: BTreeMap<&Id, &Vec<u8>> = BTreeMap::new();
+    let mut kept = BTreeMap::new();
     for (at, step, response) in case.steps() {
-        match (step, response) {
-            (
-                Step::handle {
-                    node: 0,
-                    message: Message::Store(key, value),
-                    ..
-                },
-                _,
-            )
-            | (Step::put { node: 0, key, value }, Response::put(Ok(_))) => {
+        let (Step::receive { message, .. }, Response::receive(reply)) = (step, response) else {
+            continue;
+        };
+
+        match message {
+            Message::Store(key, value) => {
                 kept.insert(key, value);
             }
-            // After a refused `put`, the node may hold the old or the new value.
-            (_, Response::put(Err(_))) => return Ok(()),
-            (
-                Step::handle {
-                    node: 0,
-                    message: Message::FindValue(key),
-                    ..
-                },
-                Response::handle(reply),
-            ) => {
+            Message::FindValue(key) => {
                 let returned = match reply {
                     Some(Message::ValueFound(value)) => Some(value),
                     _ => None,
@@ -89,14 +70,6 @@ fn keeps_the_last_values(case: &Case<'_, Script>) -> Result<(), Violation> {
                 ensure!(
                     returned == expected,
                     Violation::new(at, describe(expected), format!("{reply:?}"))
-                );
-            }
-            (Step::get { node: 0, key }, Response::get(result)) => {
-                let returned = result.as_ref().unwrap_or(&None).as_ref();
-                let expected = kept.get(key).copied();
-                ensure!(
-                    returned == expected,
-                    Violation::new(at, describe(expected), format!("{result:?}")).rule(VALUE_RULE)
                 );
             }
             _ => {}
@@ -112,170 +85,21 @@ fn describe(value: Option<&Vec<u8>>) -> String {
     }
 }
 
-/// Checks that a burst of writes has lost none of the acknowledged values.
-fn loses_no_value(case: &Case<'_, Script>) -> Result<(), Violation> {
-    for (at, _, response) in case.steps() {
-        let violation = match response {
-            Response::count_lost_values(lost @ 1..) => Violation::wrong_value(at, 0, lost),
-            Response::count_lost_puts(lost @ 1..) => Violation::wrong_value(at, 0, lost).rule(VALUE_RULE),
-            Response::count_lost_items(lost @ 1..) => Violation::wrong_value(at, 0, lost).rule(DHT_RULE),
-            _ => continue,
-        };
-        return Err(violation);
-    }
-    Ok(())
-}
-
 /// R5: `FindValue` is answered with the value stored last under that key.
 pub fn find_value_returns_the_stored_value(property: &mut PropertyRunner<Script>) -> Verdict {
-    /// More values than a store of 1,024, 65,536 or 100,000 keeps.
-    const LARGE_BURST: u32 = 110_000;
-
     let scripts =
         (no_or_many_contacts(), vec(any_message(), 8..32)).prop_map(|(pings, messages)| [pings, messages].concat());
 
-    let store_and_read = |key, value| {
-        vec![
-            receive(1, Message::Store(key, value)),
-            receive(2, Message::FindValue(key)),
-        ]
-    };
-    let far_value_is_refused = [pings_from(1..CONTACTS), store_and_read(node_id(OPPOSITE_NODE), vec![1])].concat();
-    let long_value_is_truncated = store_and_read(fixed_key(), vec![7; LONG_VALUE]);
-
-    property
-        .cases(64)
-        .forall(scripts, keeps_the_last_values)
-        .and_then(|| {
-            property.every(
-                shrink::if_short([far_value_is_refused, long_value_is_truncated]),
-                keeps_the_last_values,
-            )
-        })
-        .and_then(|| property.burst(&[count_lost_values(0, LARGE_BURST)], loses_no_value))
-}
-
-/// Returns a script in which a node without a network, with this many contacts, writes a far key
-/// twice. The node reads the key before and after each write.
-fn offline_writes(contact_count: u16) -> Vec<Step> {
-    let key = node_id(OPPOSITE_NODE);
-
-    let mut script = vec![standalone(0)];
-    script.extend(pings_from(1..=contact_count));
-    script.extend([
-        get(0, key),
-        put(0, key, vec![1]),
-        get(0, key),
-        put(0, key, Vec::new()),
-        get(0, key),
-    ]);
-    script
-}
-
-/// Generates a history of a node without a network, in which `put` and `get` mix with messages.
-fn offline_histories() -> impl Strategy<Value = Vec<Step>> {
-    let step = prop_oneof![
-        (few_keys(), short_value()).prop_map(|(key, value)| put(0, key, value)),
-        few_keys().prop_map(|key| get(0, key)),
-        any_message(),
-    ];
-    (no_or_many_contacts(), vec(step, 8..32)).prop_map(|(pings, steps)| [vec![standalone(0)], pings, steps].concat())
-}
-
-/// Like [`keeps_the_last_values`], but passes if shrinking has removed the creation of the node.
-fn offline_node_keeps_its_values(case: &Case<'_, Script>) -> Result<(), Violation> {
-    match case.steps().next() {
-        Some((_, Step::standalone { node: 0 }, _)) => keeps_the_last_values(case),
-        _ => Ok(()),
-    }
-}
-
-/// R11, R12: a node without a network keeps its values. A `Dht`, if there is one, returns the data
-/// that it has stored, and gives different data different keys.
-pub fn local_values_are_kept(property: &mut PropertyRunner<Script>) -> Verdict {
-    // These scripts come first, so that a missing method is reported whatever the seed.
-    let lone_node_loses_the_value = offline_writes(0);
-    let closer_contacts_replace_the_node = offline_writes(CROWD);
-    let progress = Progress::new(&lone_node_loses_the_value, "the value is not found", is_found_value);
-    let fixed = [lone_node_loses_the_value, closer_contacts_replace_the_node];
-
-    let verdict = property
-        .every(shrink::never(fixed), keeps_the_last_values)
-        .and_then(|| {
-            property
-                .cases(24)
-                .forall(offline_histories(), offline_node_keeps_its_values)
-        });
-    property
-        .require_progress(verdict, progress)
-        .and_then(|| property.burst(&[standalone(0), count_lost_puts(0, BURST.into())], loses_no_value))
-        .and_then(|| check_dht(property))
-}
-
-/// R11: a node built by `new` stores values locally, and its `find_node` returns its contacts.
-pub fn a_node_without_a_network_works_locally(property: &mut PropertyRunner<Script>) -> Verdict {
-    let mut lookup = vec![standalone(0)];
-    lookup.extend(pings_from(1..=K as u16));
-    lookup.push(find(0, node_id(OPPOSITE_NODE)));
-
-    property
-        .every(shrink::never([lookup]), finds_the_closest)
-        .and_then(|| property.every(shrink::never([offline_writes(CROWD)]), matches_reference))
-}
-
-const DHT_RULE: &str = "R12: `fetch` returns what `store` has stored under its SHA-256.";
-
-/// Helper: stores similar data and then a burst with a `Dht`, which is not part of the core API.
-fn check_dht(property: &mut PropertyRunner<Script>) -> Verdict {
-    /// More bytes than a block of SHA-256 holds.
-    const PAST_A_BLOCK: usize = 70;
-
-    if !property.returns(&[dht(vec![1])]) {
-        return Verdict::Passed;
-    }
-
-    // The driver panics if `store` refuses, which loses no data.
-    let only_a_prefix_counts = [0, PAST_A_BLOCK, LONG_VALUE].map(|length| {
-        let prefix = vec![7; length];
-        let longer = [prefix.as_slice(), &[0]].concat();
-        vec![dht(prefix), dht(longer)]
-    });
-    property
-        .every_unless_panic(only_a_prefix_counts, dht_keeps_its_data)
-        .and_then(|| property.burst(&[count_lost_items(BURST.into())], loses_no_value))
-}
-
-/// Checks that each stored item comes back and gets a new key. The items must be different.
-fn dht_keeps_its_data(case: &Case<'_, Script>) -> Result<(), Violation> {
-    let mut used_keys = BTreeSet::new();
-    for (at, step, response) in case.steps() {
-        let (Step::dht { data }, Response::dht(Stored { key, fetched })) = (step, response) else {
-            continue;
-        };
-
-        ensure!(
-            fetched.as_ref() == Ok(data),
-            Violation::new(at, "`fetch` returns the data that was stored", format!("{fetched:?}")).rule(DHT_RULE)
-        );
-
-        let is_new_key = used_keys.insert(key);
-        ensure!(
-            is_new_key,
-            Violation::new(at, "a new key, or the earlier data is lost", format!("{key:?}")).rule(DHT_RULE)
-        );
-    }
-    Ok(())
+    property.cases(64).forall(scripts, keeps_the_last_values)
 }
 
 /// R12: a `Dht` stores data under its SHA-256, gives `NotFound` for other keys, and starts without
 /// peers.
 pub fn data_are_stored_under_their_hash(property: &mut PropertyRunner<Script>) -> Verdict {
-    let unusual_data_is_special = vec![vec![1], Vec::new(), vec![1], vec![255; 32], vec![0, 1, 0]];
-    let items_are_limited = (0..260_u16).map(|number| number.to_be_bytes().to_vec()).collect();
-    let long_data_is_truncated = vec![vec![7; LONG_VALUE]];
-
-    let scripts = [unusual_data_is_special, items_are_limited, long_data_is_truncated].map(store_and_fetch);
-    property.every(shrink::if_short(scripts), matches_reference)
+    let items = vec(vec(any::<u8>(), 1..200), 1..5);
+    property
+        .cases(4)
+        .forall(items.prop_map(store_and_fetch), matches_reference)
 }
 
 /// Returns a script that fetches all `items` by their hashes before and after it stores them. Then

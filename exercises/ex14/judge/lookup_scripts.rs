@@ -7,7 +7,7 @@ use crate::judge::metric::fixed_key;
 use crate::judge::network::{FARTHEST, SIZE, any_key, introduce, introduce_mutually, ranked};
 
 /// The number of nodes that rings are made of. Their IDs differ only in the last byte.
-pub const RING_NODES: u16 = 40;
+const RING_NODES: u16 = 40;
 
 /// Generates a network of `size` nodes and a few lookups in it.
 pub fn random_lookups(size: u16) -> impl Strategy<Value = Vec<Step>> {
@@ -23,7 +23,7 @@ pub fn lookup_stops_at_the_target(size: u16) -> Vec<Step> {
 }
 
 /// Returns the same lookup before, during and after the failure of some close nodes.
-pub fn failure_is_remembered() -> Vec<Step> {
+fn failure_is_remembered() -> Vec<Step> {
     let nodes = ranked(0..SIZE, &fixed_key());
     let lookup = find(nodes[FARTHEST], fixed_key());
     let failing = [0, 1, 2, K / 2, K - 1].map(|rank| nodes[rank]);
@@ -36,7 +36,8 @@ pub fn failure_is_remembered() -> Vec<Step> {
     script
 }
 
-/// Returns lookups in which some of the closest nodes are dead.
+/// Returns lookups in which some of the closest nodes are dead. In the last script, the
+/// dead nodes hide live nodes that are not among the 20 closest.
 pub fn lookups_among_the_dead() -> [Vec<Step>; 5] {
     /// The number of dead nodes, which is that of the first requests.
     const ALPHA: usize = 3;
@@ -52,7 +53,7 @@ pub fn lookups_among_the_dead() -> [Vec<Step>; 5] {
 
     let only_dead_contacts_are_special = introduce_mutually(caller, dead);
     let failed_first_round_ends_the_lookup = introduce_mutually(caller, &nodes[..2 * ALPHA]);
-    let short_result_is_special = introduce_mutually(caller, &nodes[..K]);
+    let short_result_is_special = introduce_mutually(caller, &nodes[..K - 1]);
     // A response names the dead nodes, which push live ones out of the 20 closest.
     let displaced_candidates_are_forgotten = [
         introduce_mutually(caller, &live[..K]),
@@ -64,13 +65,13 @@ pub fn lookups_among_the_dead() -> [Vec<Step>; 5] {
         kill_and_find(only_dead_contacts_are_special),
         kill_and_find(failed_first_round_ends_the_lookup),
         kill_and_find(short_result_is_special),
-        kill_and_find(displaced_candidates_are_forgotten),
         failure_is_remembered(),
+        kill_and_find(displaced_candidates_are_forgotten),
     ]
 }
 
 /// Returns a lookup by the first of `nodes`, in a ring where each node knows only the next.
-pub fn ring(nodes: &[u16], target: Id) -> Vec<Step> {
+fn ring(nodes: &[u16], target: Id) -> Vec<Step> {
     let mut script = Vec::new();
     for (index, &node) in nodes.iter().enumerate() {
         let next = nodes[(index + 1) % nodes.len()];

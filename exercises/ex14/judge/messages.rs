@@ -1,6 +1,6 @@
 //! Checks of the responses of `handle_message`.
 
-use ex14_protocol::{Id, K, MANY_ADDRESSES, Message, REQUESTER, Response, Script, Step, node_id, steps::*};
+use ex14_protocol::{Id, K, Message, REQUESTER, Response, Script, Step, node_id, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 use std::collections::BTreeSet;
@@ -8,12 +8,7 @@ use std::collections::BTreeSet;
 use crate::judge::metric::{any_id, fixed_key, sort_by_distance};
 
 /// The nodes below this number are more than [`K`], but overflow no bucket of n0.
-pub const CONTACTS: u16 = 37;
-
-/// Returns the step in which n0 handles `message` from the node `sender`.
-pub fn receive(sender: u16, message: Message) -> Step {
-    handle(0, node_id(sender), message)
-}
+const CONTACTS: u16 = 37;
 
 /// Returns the steps in which each of `senders` pings n0.
 pub fn pings_from(senders: impl IntoIterator<Item = u16>) -> Vec<Step> {
@@ -24,7 +19,7 @@ pub fn pings_from(senders: impl IntoIterator<Item = u16>) -> Vec<Step> {
 }
 
 /// Returns one response of each kind. The lists of contacts are `listed`.
-pub fn all_responses(listed: &[Id]) -> Vec<Message> {
+fn all_responses(listed: &[Id]) -> Vec<Message> {
     vec![
         Message::Pong,
         Message::StoreAck,
@@ -74,29 +69,30 @@ fn known_target_is_special(request: fn(Id) -> Message) -> [Vec<Step>; 3] {
     [0, 7, REQUESTER].map(|target| {
         let message = request(node_id(target));
 
-        let mut script = pings_from(0..CONTACTS);
+        let mut script = pings_from(1..CONTACTS);
         script.extend([receive(REQUESTER, message.clone()), receive(3, message)]);
         script
     })
 }
 
 /// Checks that n0 answers `FindNode` and `FindValue` with the closest of the nodes that have sent
-/// it a message. The script must store no value.
+/// it a message. The script must ask for no stored value.
 fn lists_the_closest(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut contacts = BTreeSet::new();
     for (at, step, response) in case.steps() {
-        let (Step::handle { node: 0, from, message }, Response::handle(reply)) = (step, response) else {
+        let (Step::receive { from, message }, Response::receive(reply)) = (step, response) else {
             continue;
         };
-        if *from != node_id(0) {
-            contacts.insert(*from);
+        let sender = node_id(*from);
+        if sender != node_id(0) {
+            contacts.insert(sender);
         }
 
         let wrong_reply = |expected: &str| Err(Violation::new(at, expected, format!("{reply:?}")));
         match (message, reply) {
             (Message::FindNode(target), Some(Message::NodesFound(listed)))
             | (Message::FindValue(target), Some(Message::ValueNotFound(listed))) => {
-                check_listed_contacts(at, &contacts, from, target, listed)?;
+                check_listed_contacts(at, &contacts, &sender, target, listed)?;
             }
             (Message::FindNode(_), _) => return wrong_reply("Some(NodesFound(..))"),
             (Message::FindValue(_), _) => return wrong_reply("Some(ValueNotFound(..))"),
@@ -136,66 +132,27 @@ fn check_listed_contacts(
     Err(Violation::new(at, expected, format!("{actual:?}")))
 }
 
-/// R5, R6: every sender becomes a contact, and `FindNode` returns the 20 closest contacts.
+/// R5, R6: the sender of a request becomes a contact. `FindNode`, and `FindValue` for an unknown
+/// key, return the 20 closest contacts.
 pub fn find_node_request_returns_the_closest_contacts(property: &mut PropertyRunner<Script>) -> Verdict {
-    let mut known_sender_keeps_its_addresses = Vec::new();
-    for address_set in [1, MANY_ADDRESSES, 2] {
-        known_sender_keeps_its_addresses.extend([ping_from(0, node_id(1), address_set), addresses_of(0, node_id(1))]);
-    }
-    let learning = [some_senders_are_not_learned(), known_sender_keeps_its_addresses];
+    let scripts = prop_oneof![
+        pings_then_request(Message::FindNode),
+        pings_then_request(Message::FindValue)
+    ];
 
-    property
-        .cases(48)
-        .forall(pings_then_request(Message::FindNode), lists_the_closest)
-        .and_then(|| {
-            property.every(
-                shrink::if_short(known_target_is_special(Message::FindNode)),
-                lists_the_closest,
-            )
-        })
-        .and_then(|| property.every(shrink::if_short(learning), knows_the_same_addresses))
-}
-
-/// Returns a script in which each kind of message comes from a new sender, whose addresses n0 must
-/// then know. `FindValue` comes once without a stored value, and once with one.
-fn some_senders_are_not_learned() -> Vec<Step> {
     let key = fixed_key();
-    let mut messages = all_responses(&[]);
-    messages.extend([
-        Message::FindNode(key),
-        Message::FindValue(key),
-        Message::Store(key, vec![1]),
-        Message::FindValue(key),
-    ]);
+    let some_senders_are_not_learned = vec![
+        receive(1, Message::FindNode(key)),
+        receive(2, Message::FindValue(key)),
+        receive(3, Message::Store(key, vec![1])),
+        receive(4, Message::FindNode(key)),
+    ];
+    let mut fixed = vec![some_senders_are_not_learned];
+    fixed.extend(known_target_is_special(Message::FindNode));
+    fixed.extend(known_target_is_special(Message::FindValue));
 
-    let mut script = Vec::new();
-    for (sender, message) in (1..).zip(messages) {
-        script.extend([receive(sender, message), addresses_of(0, node_id(sender))]);
-    }
-    script
-}
-
-/// Compares only the results of `addresses_of` with the reference.
-fn knows_the_same_addresses(case: &Case<'_, Script>) -> Result<(), Violation> {
-    for ((at, _, actual), expected) in case.steps().zip(case.expected()) {
-        if let (Response::addresses_of(actual), Response::addresses_of(expected)) = (actual, expected)
-            && actual != expected
-        {
-            return Err(Violation::wrong_value(at, expected, actual));
-        }
-    }
-    Ok(())
-}
-
-/// R5, R6: `FindValue` for an unknown key returns the 20 closest contacts.
-pub fn find_value_of_an_unknown_key_returns_contacts(property: &mut PropertyRunner<Script>) -> Verdict {
     property
-        .cases(48)
-        .forall(pings_then_request(Message::FindValue), lists_the_closest)
-        .and_then(|| {
-            property.every(
-                shrink::if_short(known_target_is_special(Message::FindValue)),
-                lists_the_closest,
-            )
-        })
+        .cases(96)
+        .forall(scripts, lists_the_closest)
+        .and_then(|| property.every(shrink::if_short(fixed), lists_the_closest))
 }

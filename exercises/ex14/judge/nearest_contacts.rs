@@ -17,9 +17,9 @@ pub fn closest_includes_the_nearest_contacts(property: &mut PropertyRunner<Scrip
     let sparse_tables = (vec(any_contact(), 1..K), vec(queries(), 1..4))
         .prop_map(|(contacts, queries)| filled_table(USUAL_K, contacts, &queries));
 
-    let long_queries = [3, 30, 256].map(|count| table_closest(similar_target(), count));
-    let result_is_one_bucketful = filled_table(USUAL_K, one_contact_per_bucket(), &long_queries);
-    let fixed = [distance_is_truncated_or_result_is_cached(), result_is_one_bucketful];
+    let few_queries = [3, USUAL_K].map(|count| table_closest(similar_target(), count));
+    let some_buckets_are_skipped = filled_table(USUAL_K, one_contact_per_bucket(), &few_queries);
+    let fixed = [distance_is_truncated_or_result_is_cached(), some_buckets_are_skipped];
 
     property
         .cases(64)
@@ -31,13 +31,13 @@ pub fn closest_includes_the_nearest_contacts(property: &mut PropertyRunner<Scrip
 /// Generates a call of `closest` with a random target, a target near the local ID, or that ID.
 fn queries() -> impl Strategy<Value = Step> {
     let target = prop_oneof![3 => any_id(), 3 => any_contact(), 1 => Just(LOCAL)];
-    (target, 1..24_u16).prop_map(|(target, count)| table_closest(target, count))
+    (target, 1..=USUAL_K).prop_map(|(target, count)| table_closest(target, count))
 }
 
 /// Generates histories of a table with small buckets. The same few contacts are added again and
-/// again, with changing addresses, so that buckets become full or overflow.
+/// again, so that buckets become full or overflow.
 fn crowded_tables() -> impl Strategy<Value = Vec<Step>> {
-    let addition = (far_contact(0..3), 1..3_u8).prop_map(|(id, address_set)| table_add(id, address_set));
+    let addition = far_contact(0..3).prop_map(table_add);
     let step = prop_oneof![2 => addition, 1 => queries()];
     (2..6_u16, vec(step, 16..48)).prop_map(|(capacity, steps)| filled_table(capacity, [], &steps))
 }
@@ -53,11 +53,12 @@ fn includes_the_nearest(case: &Case<'_, Script>) -> Result<(), Violation> {
         table.apply(step);
 
         match (step, response) {
-            (Step::table_add { id, .. }, _) => update_certain_contacts(&mut certain, &table, id),
+            (Step::table_add { id }, _) => update_certain_contacts(&mut certain, &table, id),
             (Step::table_closest { target, count }, Response::table_closest(returned)) => {
                 let mut nearest = Vec::from_iter(table.added.clone());
                 sort_by_distance(&mut nearest, target);
-                nearest.truncate(usize::from(*count));
+                // `closest` may limit its result to the size of a bucket.
+                nearest.truncate(usize::from(*count).min(table.capacity));
                 nearest.retain(|id| certain.contains(id));
 
                 require_ids(at, &nearest, returned)?;

@@ -52,7 +52,7 @@ struct Writes {
 pub struct Model {
     /// The number of nodes that the step `network` has connected. A hand-built network has no size.
     pub size: Option<u16>,
-    /// The nodes that a step has connected or created, or that have joined through a live member.
+    /// The nodes that a step has connected, or that have joined through a live member.
     members: BTreeSet<u16>,
     pub dead: BTreeSet<u16>,
     /// The nodes that are to die at a `Store`, and so may be dead.
@@ -71,9 +71,6 @@ impl Model {
             (Step::network { size }, _) => {
                 self.size = Some(*size);
                 self.members.extend(0..*size);
-            }
-            (Step::standalone { node }, _) => {
-                self.members.insert(*node);
             }
             (Step::join { node, through }, Response::join(result)) => {
                 if result.is_ok() && self.is_live(*through) {

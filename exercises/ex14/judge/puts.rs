@@ -7,11 +7,10 @@ use std::collections::BTreeMap;
 
 use crate::judge::metric::fixed_key;
 use crate::judge::network::{FARTHEST, Model, SIZE, any_key, ranked};
-use crate::judge::reads::{MARKED_VALUE, finds_the_marked_value};
 
-const LOCAL_COPY_RULE: &str = "R11: `put` stores the value on the local node if that node is among the 20 closest.";
+const LOCAL_COPY_RULE: &str = "R11: `put` makes 20 copies, of which the local node may hold one.";
 
-/// R11, R14: `put` stores the value on the 20 nodes closest to the key.
+/// R11: `put` stores the value on the 20 nodes closest to the key.
 pub fn put_stores_the_value_on_the_closest_nodes(property: &mut PropertyRunner<Script>) -> Verdict {
     let key = fixed_key();
     let nodes = ranked(0..SIZE, &key);
@@ -27,7 +26,7 @@ pub fn put_stores_the_value_on_the_closest_nodes(property: &mut PropertyRunner<S
     ];
     let mut writer_is_counted_wrongly = vec![network(SIZE)];
     for rank in [0, K - 1, K] {
-        writer_is_counted_wrongly.push(put(nodes[rank], key, vec![rank as u8]));
+        writer_is_counted_wrongly.extend(put_and_ask_the_writer(&nodes, rank, key, rank as u8));
     }
     let fixed = [
         small_network_is_special,
@@ -35,13 +34,14 @@ pub fn put_stores_the_value_on_the_closest_nodes(property: &mut PropertyRunner<S
         writer_is_counted_wrongly,
     ];
 
+    let is_replicated = |case: &Case<'_, Script>| {
+        stores_on_the_closest(case)?;
+        close_writer_has_the_value(case)
+    };
     property
         .cases(8)
-        .forall(puts_with_failures(), |case| {
-            stores_on_the_closest(case)?;
-            close_writer_has_the_value(case)
-        })
-        .and_then(|| property.every(shrink::if_short(fixed), stores_on_the_closest))
+        .forall(puts_with_failures(), is_replicated)
+        .and_then(|| property.every(shrink::if_short(fixed), is_replicated))
 }
 
 /// Generates a network and three calls of `put` with one key, by near or far writers. Before the
@@ -84,7 +84,7 @@ fn put_and_ask_the_writer(nodes: &[u16], writer_rank: usize, key: Id, value: u8)
 }
 
 /// Checks that a writer among the 20 closest nodes answers `FindValue` with the value of its
-/// successful `put`, as long as no other `put` has followed.
+/// successful `put`, unless the writer has sent the value to 20 other nodes.
 fn close_writer_has_the_value(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut network = Model::default();
     let mut required_copy = None;
@@ -93,7 +93,11 @@ fn close_writer_has_the_value(case: &Case<'_, Script>) -> Result<(), Violation> 
 
         match (step, response) {
             (Step::put { node, key, value }, Response::put(result)) => {
-                let must_keep = result.is_ok() && network.is_live(*node) && network.closest(key).contains(node);
+                let lacks_a_copy = result.as_ref().is_ok_and(|recipients| recipients.len() < K);
+                let must_keep = lacks_a_copy
+                    && !network.has_failures
+                    && network.is_live(*node)
+                    && network.closest(key).contains(node);
                 required_copy = must_keep.then_some((node, key, value));
             }
             (Step::handle { node, message, .. }, Response::handle(actual)) => {
@@ -151,48 +155,6 @@ fn stores_on_the_closest(case: &Case<'_, Script>) -> Result<(), Violation> {
             ensure!(
                 holders.contains(&close_node),
                 Violation::new(at, expected, format!("Stores to {recipients:?}"))
-            );
-        }
-    }
-    Ok(())
-}
-
-/// R11, R14: `put` keeps the value locally if the node is among the 20 closest, and sends at most
-/// 20 copies.
-pub fn put_stores_locally_if_the_node_is_among_the_closest(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = [0, 1, K / 2, K - 1].map(writer_keeps_no_copy);
-    property.every(shrink::never(scripts), |case| {
-        sends_at_most_k_copies(case)?;
-        finds_the_marked_value(case)
-    })
-}
-
-/// Returns a script in which the node at `writer_rank` overwrites a value, and reads the value
-/// after all other nodes have died.
-fn writer_keeps_no_copy(writer_rank: usize) -> Vec<Step> {
-    const SMALL_SIZE: u16 = 32;
-
-    let key = fixed_key();
-    let mut others = ranked(0..SMALL_SIZE, &key);
-    let writer = others.remove(writer_rank);
-    let farthest = others[others.len() - 1];
-
-    let mut script = vec![
-        network(SMALL_SIZE),
-        put(farthest, key, vec![6]),
-        put(writer, key, MARKED_VALUE.to_vec()),
-    ];
-    script.extend(others.into_iter().map(kill));
-    script.push(get(writer, key));
-    script
-}
-
-fn sends_at_most_k_copies(case: &Case<'_, Script>) -> Result<(), Violation> {
-    for (at, _, response) in case.steps() {
-        if let Response::put(Ok(recipients)) = response {
-            ensure!(
-                recipients.len() <= K,
-                Violation::new(at, "Stores to at most 20 nodes", recipients.len())
             );
         }
     }

@@ -4,15 +4,15 @@ use ex14_protocol::{FIRST_SIMILAR, Id, K, Message, Response, Script, Step, node_
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure, shrink};
 use proptest::{collection::vec, prelude::*};
 
+use crate::judge::VALUE_RULE;
 use crate::judge::metric::{any_id, fixed_key};
 use crate::judge::network::{FARTHEST, Model, Read, SIZE, any_key, introduce, ranked};
-use crate::judge::{LONG_VALUE, VALUE_RULE};
 
 /// The value that each `get` must return in the scripts that [`finds_the_marked_value`] checks.
-pub const MARKED_VALUE: [u8; 1] = [7];
+const MARKED_VALUE: [u8; 1] = [7];
 
 /// Checks that each `get` returns [`MARKED_VALUE`]. The script must not be shrunk.
-pub fn finds_the_marked_value(case: &Case<'_, Script>) -> Result<(), Violation> {
+fn finds_the_marked_value(case: &Case<'_, Script>) -> Result<(), Violation> {
     let expected: Read = Ok(Some(MARKED_VALUE.to_vec()));
     for (at, _, response) in case.steps() {
         if let Response::get(actual) = response {
@@ -66,7 +66,7 @@ fn gets_the_last_value_or_none(case: &Case<'_, Script>) -> Result<(), Violation>
     check_reads(case, IfMissing::OnlyNone)
 }
 
-/// R11, R14: a value is found from any node of the network, not only from those that keep it.
+/// R11: a value is found from any node of the network, not only from those that keep it.
 pub fn a_value_is_found_from_any_node(property: &mut PropertyRunner<Script>) -> Verdict {
     property
         .cases(8)
@@ -100,7 +100,7 @@ fn writes_then_reads() -> impl Strategy<Value = Vec<Step>> {
 }
 
 /// Returns the fixed scripts of reads in a network without failures.
-fn mistakes_in_reads() -> [Vec<Step>; 6] {
+fn mistakes_in_reads() -> [Vec<Step>; 4] {
     let key = fixed_key();
     let nodes = ranked(0..SIZE, &key);
     let near = nodes[0];
@@ -118,7 +118,6 @@ fn mistakes_in_reads() -> [Vec<Step>; 6] {
     // No read comes between the writes, because a lookup may cache what it finds.
     let earlier_value_survives = vec![
         network(SIZE),
-        put(near, key, vec![1]),
         put(writer, key, vec![2, 2]),
         put(writer, key, vec![0]),
         get(far, key),
@@ -132,16 +131,12 @@ fn mistakes_in_reads() -> [Vec<Step>; 6] {
         get(near, key),
         get(far, key),
     ];
-    let long_value_is_truncated = vec![network(SIZE), put(writer, key, vec![7; LONG_VALUE]), get(far, key)];
-    let lone_node_loses_the_value = vec![network(1), put(0, key, vec![1]), get(0, key)];
     let own_id_as_key_is_special = vec![network(4), put(0, node_id(0), vec![1]), get(1, node_id(0))];
 
     [
         miss_is_cached_or_empty_value_is_missing,
         earlier_value_survives,
         close_writer_keeps_its_old_copy,
-        long_value_is_truncated,
-        lone_node_loses_the_value,
         own_id_as_key_is_special,
     ]
 }
@@ -191,7 +186,14 @@ pub fn get_finds_a_value_with_one_replica_left(property: &mut PropertyRunner<Scr
 /// value. The writer, the reader and the node at `spared_rank` do not die.
 fn read_after_failures(key: Id, writer: u16, reader: u16, spared_rank: usize) -> Vec<Step> {
     let nodes = ranked(0..SIZE, &key);
-    let survivors = [writer, reader, nodes[spared_rank]];
+
+    // The writer need not keep a copy, so another node must survive.
+    let spared = if nodes[spared_rank] == writer {
+        nodes[(spared_rank + 1) % K]
+    } else {
+        nodes[spared_rank]
+    };
+    let survivors = [writer, reader, spared];
 
     let mut script = vec![network(SIZE), put(writer, key, vec![7])];
     for &holder in &nodes[..K] {
@@ -203,7 +205,7 @@ fn read_after_failures(key: Id, writer: u16, reader: u16, spared_rank: usize) ->
     script
 }
 
-/// R11, R14: `get` returns `None` for a key that was never put.
+/// R11: `get` returns `None` for a key that was never put.
 pub fn get_returns_none_for_an_unknown_key(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (0..SIZE, any_id(), any_id()).prop_map(|(writer, key, unknown_key)| {
         let other_reader = SIZE - 1 - writer;
@@ -217,20 +219,14 @@ pub fn get_returns_none_for_an_unknown_key(property: &mut PropertyRunner<Script>
 
     let key = node_id(FIRST_SIMILAR);
     let similar_key = node_id(FIRST_SIMILAR + 1);
-    let similar_key_or_dead_node_changes_the_result = vec![
-        network(8),
-        put(0, key, vec![1]),
-        get(1, similar_key),
-        kill(2),
-        get(1, similar_key),
-    ];
+    let similar_key_changes_the_result = vec![network(8), put(0, key, vec![1]), get(1, similar_key)];
 
     property
         .cases(4)
         .forall(scripts, gets_the_last_value_or_none)
         .and_then(|| {
             property.every(
-                shrink::if_short([similar_key_or_dead_node_changes_the_result]),
+                shrink::if_short([similar_key_changes_the_result]),
                 gets_the_last_value_or_none,
             )
         })

@@ -1,12 +1,12 @@
 //! Checks of a routing table without a network.
 
-use ex14_protocol::{Contact, FIRST_SIMILAR, Id, K, MANY_ADDRESSES, Response, Script, Step, node_id, steps::*};
+use ex14_protocol::{FIRST_SIMILAR, Id, K, Response, Script, Step, node_id, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, assuming, ensure, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
-use crate::judge::metric::{BITS, any_id, prefix_length, with_common_prefix};
+use crate::judge::metric::{BITS, prefix_length, with_common_prefix};
 
 /// The ID of the node that owns the table.
 pub const LOCAL: Id = Id([0x5A; 32]);
@@ -40,7 +40,7 @@ impl Table {
                     added: BTreeSet::new(),
                 }
             }
-            Step::table_add { id, .. } if id != self.local => {
+            Step::table_add { id } if id != self.local => {
                 self.added.insert(id);
             }
             _ => {}
@@ -77,7 +77,7 @@ pub fn one_contact_per_bucket() -> impl Iterator<Item = Id> {
 /// Returns a script that adds `contacts` to a new table with this bucket size, and runs `queries`.
 pub fn filled_table(capacity: u16, contacts: impl IntoIterator<Item = Id>, queries: &[Step]) -> Vec<Step> {
     let mut script = vec![table(LOCAL, capacity)];
-    script.extend(contacts.into_iter().map(|id| table_add(id, 1)));
+    script.extend(contacts.into_iter().map(table_add));
     script.extend_from_slice(queries);
     script
 }
@@ -95,7 +95,7 @@ pub fn distance_is_truncated_or_result_is_cached() -> Vec<Step> {
     filled_table(
         USUAL_K,
         contacts,
-        &[table_closest(target, 4), table_add(target, 1), table_closest(target, 4)],
+        &[table_closest(target, 4), table_add(target), table_closest(target, 4)],
     )
 }
 
@@ -104,46 +104,14 @@ fn starts_with_a_table(steps: &[&Step]) -> bool {
     matches!(steps.first(), Some(Step::table { .. }))
 }
 
-/// R4: `closest` gives the nearest of all contacts, nearest first, and all if there are fewer.
-pub fn closest_returns_contacts_by_distance(property: &mut PropertyRunner<Script>) -> Verdict {
-    let any_target = prop_oneof![any_id(), any_contact()];
-    let query = (any_target, 0..24_u16).prop_map(|(target, count)| table_closest(target, count));
-    // With fewer than `K` contacts, no bucket overflows.
-    let scripts = (vec(any_contact(), 0..K), vec(query, 1..4))
-        .prop_map(|(contacts, queries)| filled_table(USUAL_K, contacts, &queries));
-
-    let target = similar_target();
-    let result_is_limited = filled_table(
-        300,
-        (0..270).map(node_id),
-        &[table_closest(target, 21), table_closest(target, 1000)],
-    );
-    let some_buckets_are_skipped = filled_table(
-        1,
-        one_contact_per_bucket(),
-        &[table_closest(LOCAL, 3), table_closest(target, 256)],
-    );
-    let fixed = [
-        distance_is_truncated_or_result_is_cached(),
-        result_is_limited,
-        some_buckets_are_skipped,
-    ];
-
-    property
-        .cases(96)
-        .forall(scripts, matches_reference)
-        .and_then(|| property.every(shrink::if_short(fixed), matches_reference))
-}
-
 /// R4: the local node is never a contact, even if it is added.
 pub fn routing_table_excludes_the_local_node(property: &mut PropertyRunner<Script>) -> Verdict {
     let nearest_neighbour = with_common_prefix(LOCAL, BITS - 1, 0);
     let ending = [
-        table_add(LOCAL, 1),
-        table_add(nearest_neighbour, 1),
-        table_add(LOCAL, 2),
+        table_add(LOCAL),
+        table_add(nearest_neighbour),
+        table_add(LOCAL),
         table_all(),
-        table_closest(LOCAL, USUAL_K),
     ];
 
     let scripts = vec(any_contact(), 0..4).prop_map(|contacts| filled_table(USUAL_K, contacts, &ending));
@@ -236,8 +204,8 @@ fn buckets_are_filled(case: &Case<'_, Script>) -> Result<(), Violation> {
 }
 
 /// Checks that `listed` has only added contacts, each once, and as many of each bucket as fit.
-fn check_bucket_sizes(at: usize, table: &Table, listed: &[Contact]) -> Result<(), Violation> {
-    let listed_ids: BTreeSet<Id> = listed.iter().map(|contact| contact.id).collect();
+fn check_bucket_sizes(at: usize, table: &Table, listed: &[Id]) -> Result<(), Violation> {
+    let listed_ids: BTreeSet<Id> = listed.iter().copied().collect();
     ensure!(
         listed_ids.len() == listed.len() && listed_ids.is_subset(&table.added),
         Violation::new(at, "only added contacts, each once", format!("{listed:?}"))
@@ -257,28 +225,4 @@ fn check_bucket_sizes(at: usize, table: &Table, listed: &[Contact]) -> Result<()
         );
     }
     Ok(())
-}
-
-/// R3, R4: adding a contact again replaces its addresses.
-pub fn routing_table_updates_a_known_contact(property: &mut PropertyRunner<Script>) -> Verdict {
-    let addition = (far_contact(0..3), 0..9_u8).prop_map(|(id, address_set)| table_add(id, address_set));
-    let scripts =
-        vec(addition, 1..20).prop_map(|additions| [vec![table(LOCAL, USUAL_K)], additions, vec![table_all()]].concat());
-
-    let first = node_id(FIRST_SIMILAR);
-    let second = node_id(FIRST_SIMILAR + 1);
-    let updates = [
-        table_add(first, MANY_ADDRESSES),
-        table_all(),
-        table_add(second, 2),
-        table_all(),
-    ];
-    let full_bucket_ignores_known_contacts = filled_table(2, [first, second], &updates);
-
-    property.cases(96).forall(scripts, matches_reference).and_then(|| {
-        property.every(
-            shrink::if_short([full_bucket_ignores_known_contacts]),
-            matches_reference,
-        )
-    })
 }

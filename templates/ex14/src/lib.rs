@@ -4,6 +4,7 @@
 //! [`KademliaNode`] and [`Dht`]. The names and types of this interface must not change; the
 //! requirements are in the statement.
 
+use sha2::{Digest, Sha256};
 use std::collections::HashMap;
 use std::pin::Pin;
 use std::sync::Arc;
@@ -40,11 +41,11 @@ pub struct Key(pub [u8; 32]);
 impl Key {
     /// Returns the key of these bytes.
     pub fn from_bytes(data: &[u8]) -> Self {
-        todo!()
+        Key(Sha256::digest(data).into())
     }
     /// Returns the point with the same bytes.
     pub fn to_node_id(&self) -> NodeId {
-        todo!()
+        NodeId(self.0)
     }
 }
 
@@ -94,7 +95,7 @@ impl RoutingTable {
     pub fn add(&mut self, node: NodeAddr) {
         todo!()
     }
-    /// Returns the `count` closest contacts, sorted.
+    /// Returns the `count` closest contacts.
     pub fn closest(&self, target: &NodeId, count: usize) -> Vec<NodeAddr> {
         todo!()
     }
@@ -165,7 +166,7 @@ impl KademliaNode {
     pub fn new(id: NodeId) -> Self {
         todo!()
     }
-    /// Creates a node that is connected to others (extension).
+    /// Creates a node that is connected to others (completion).
     pub fn with_transport(local: NodeAddr, transport: Arc<dyn Transport>) -> Self {
         todo!()
     }
@@ -173,7 +174,7 @@ impl KademliaNode {
     pub async fn bootstrap(&mut self, bootstrap: NodeAddr) -> Result<(), DhtError> {
         todo!()
     }
-    /// Returns the 20 closest live nodes, sorted.
+    /// Returns the 20 closest live nodes.
     pub async fn find_node(&self, target: NodeId) -> Vec<NodeAddr> {
         todo!()
     }
