@@ -6,18 +6,14 @@ mod messages;
 mod probes;
 mod server;
 
-use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::time::{Duration, Instant};
 
 use cluster::Cluster;
 use ex15::{LeaderElection, NodeId, PhiAccrualDetector, ShardId, ShardManager};
-use ex15_protocol::{
-    Algorithm, Answer, Clusters, Crash, Health, Message, Move, Notification, Op, Outcome, Outgoing, Probe, Slot, State,
-};
+use ex15_protocol::{Algorithm, Answer, Clusters, Crash, Health, Message, Move, Outcome, Outgoing, Slot, State};
 use manager::Manager;
 use messages::{new_node, to_node_ids, to_outgoing};
 use runner::collections::VecMap;
-use runner::schedule::{Raced, Schedule};
 use runner::sorting::sort_by_key;
 use runner::trace;
 
@@ -100,7 +96,7 @@ impl Driver {
 
     fn current_manager(&mut self) -> &mut Manager {
         self.manager
-            .get_or_insert_with(|| Manager::new(DEFAULT_MANAGER, DEFAULT_SHARDS, Algorithm::Bully, DEFAULT_THRESHOLD))
+            .get_or_insert_with(|| Manager::new(DEFAULT_MANAGER, DEFAULT_THRESHOLD))
     }
 
     /// Returns the name of the single node in diagrams.
@@ -123,18 +119,6 @@ impl Driver {
     fn trace_leader(&mut self) {
         let state = messages::describe_leader(self.current_node());
         trace::state(self.node_name(), state);
-    }
-
-    /// Returns the owner of each shard below `end`.
-    fn owners_below(&mut self, end: u32) -> Vec<Option<u64>> {
-        let shards = &self.current_shards().manager;
-
-        let mut owners = Vec::new();
-        for shard in 0..end {
-            let owner = shards.get_owner(ShardId(shard));
-            owners.push(owner.map(|owner| owner.0));
-        }
-        owners
     }
 }
 
@@ -164,13 +148,6 @@ impl Clusters for Driver {
         let monitor = self.monitor(slot);
         let now = monitor.last_heartbeat + millis(silence_ms);
         unless_nan(monitor.detector.phi(now, monitor.last_heartbeat))
-    }
-
-    fn phi_before(&mut self, slot: Slot, lead_ms: u32) -> Option<f64> {
-        let monitor = self.monitor(slot);
-        let now = monitor.last_heartbeat;
-        let future_heartbeat = now + millis(lead_ms);
-        unless_nan(monitor.detector.phi(now, future_heartbeat))
     }
 
     fn suspects(&mut self, slot: Slot, silence_ms: u32) -> bool {
@@ -240,11 +217,6 @@ impl Clusters for Driver {
         self.current_cluster().elect(&starters, order)
     }
 
-    fn elect_with_crash(&mut self, starters: Vec<u64>, order: u16, victim: u64, messages: u8) -> Outcome {
-        self.current_cluster()
-            .elect_with_crash(&starters, order, victim, messages)
-    }
-
     fn time_out_all(&mut self, order: u16) -> Outcome {
         self.current_cluster().time_out_all(order)
     }
@@ -272,46 +244,27 @@ impl Clusters for Driver {
     }
 
     fn owners(&mut self) -> Vec<Option<u64>> {
-        let count = self.current_shards().count;
-        self.owners_below(count + 1)
-    }
+        let Shards { manager, count } = self.current_shards();
 
-    fn existing_owners(&mut self) -> Vec<Option<u64>> {
-        let count = self.current_shards().count;
-        self.owners_below(count)
-    }
-
-    fn owners_without_nodes(&mut self) -> Vec<u64> {
-        let has_panicked = catch_unwind(AssertUnwindSafe(|| self.assign(Vec::new()))).is_err();
-        if has_panicked {
-            return Vec::new();
+        let mut owners = Vec::new();
+        for shard in 0..*count {
+            let owner = manager.get_owner(ShardId(shard));
+            owners.push(owner.map(|owner| owner.0));
         }
-        self.existing_owners().into_iter().flatten().collect()
+        owners
     }
 
-    fn manager(&mut self, id: u64, shards: u16, algorithm: Algorithm) {
-        self.manager = Some(Manager::new(id, shards, algorithm, DEFAULT_THRESHOLD));
+    fn manager(&mut self, id: u64) {
+        self.manager = Some(Manager::new(id, DEFAULT_THRESHOLD));
     }
 
     fn detection_delay(&mut self, tenths: u16) -> Option<u32> {
         let threshold = f64::from(tenths) / 10.0;
-        Manager::new(DEFAULT_MANAGER, DEFAULT_SHARDS, Algorithm::Bully, threshold).detection_delay()
+        Manager::new(DEFAULT_MANAGER, threshold).detection_delay()
     }
 
     fn pass(&mut self, time_ms: u32) {
         self.current_manager().now += millis(time_ms);
-    }
-
-    fn join(&mut self) -> bool {
-        self.current_manager().join()
-    }
-
-    fn leave(&mut self) -> bool {
-        self.current_manager().leave()
-    }
-
-    fn beat(&mut self, from: u64) {
-        self.current_manager().beat(from);
     }
 
     fn beat_regularly(&mut self, nodes: Vec<u64>, times: u8) {
@@ -324,71 +277,27 @@ impl Clusters for Driver {
         }
     }
 
-    fn race(&mut self, first: Op, second: Op, schedule: Schedule) -> Raced<()> {
-        self.current_manager().race(first, second, schedule)
-    }
-
-    fn check(&mut self) -> Vec<u64> {
+    fn check(&mut self) -> Vec<(u64, State)> {
         self.current_manager().check()
     }
 
-    fn check_now(&mut self) -> Vec<u64> {
-        self.current_manager().check_now()
-    }
-
-    fn members(&mut self) -> Vec<(u64, State)> {
-        self.current_manager().members()
-    }
-
-    fn last_heartbeat(&mut self, id: u64) -> Option<u32> {
-        self.current_manager().last_heartbeat(id)
-    }
-
-    fn member_shards(&mut self) -> Vec<(u64, Vec<u32>)> {
-        self.current_manager().member_shards()
-    }
-
-    fn my_shards(&mut self) -> Vec<u32> {
-        self.current_manager().my_shards()
-    }
-
-    fn subscribe(&mut self, slot: Slot) {
-        self.current_manager().subscribe(slot);
-    }
-
-    fn read_receiver(&mut self, slot: Slot) -> Notification {
-        self.current_manager().read_receiver(slot)
-    }
-
-    fn trigger_election(&mut self) {
-        self.current_manager().trigger_election();
-    }
-
-    fn manager_leader(&mut self) -> Option<u64> {
-        self.current_manager().manager_leader()
+    fn published(&mut self) -> Vec<u64> {
+        self.current_manager().published()
     }
 
     fn probe(&mut self, live: Answer, ready: Answer) -> Health {
         probes::probe(live, ready)
     }
 
-    fn probe_unanswered(&mut self, unanswered: Probe, interval_ms: u32) -> Health {
-        probes::probe_unanswered(unanswered, millis(interval_ms))
+    fn probe_unanswered(&mut self, interval_ms: u32) -> Health {
+        probes::probe_unanswered(millis(interval_ms))
     }
 
-    fn probe_again(&mut self, path: String, statuses: Vec<u16>) -> Vec<Health> {
-        probes::probe_again(&path, &statuses)
-    }
-
-    fn probe_in_turn(&mut self, answers: Vec<Answer>) -> Vec<Health> {
-        probes::probe_in_turn(&answers)
+    fn probe_joining(&mut self) -> Health {
+        probes::probe_joining()
     }
 
     fn probe_closed_port(&mut self) -> Health {
         probes::probe_closed_port()
-    }
-
-    fn is_last_check_current(&mut self) -> bool {
-        probes::is_last_check_current()
     }
 }

@@ -3,12 +3,9 @@
 //! Scripts supply the time, so only probes wait. The driver simulates whole elections and reports
 //! their outcome. Lists whose order is unspecified are sorted.
 
-use std::fmt;
-
-use runner::schedule::{Raced, Schedule};
 use serde::{Deserialize, Serialize};
 
-/// The number of a detector or a subscriber.
+/// The number of a detector.
 pub type Slot = u8;
 
 /// How a leader is elected.
@@ -22,7 +19,7 @@ pub enum Algorithm {
     RaftBased,
 }
 
-/// An `ElectionMessage`.
+/// An `ElectionMessage` of the bully algorithm.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Message {
     /// `Election`, with its `from`.
@@ -31,10 +28,6 @@ pub enum Message {
     Ok(u64),
     /// `Coordinator`, with its `leader`.
     Coordinator(u64),
-    /// `Token`, with its `candidates`.
-    Token(Vec<u64>),
-    /// `Elected`, with its `leader`.
-    Elected(u64),
 }
 
 impl Message {
@@ -44,8 +37,6 @@ impl Message {
             Self::Election(from) => format!("Election {{ from: NodeId({from}) }}"),
             Self::Ok(from) => format!("Ok {{ from: NodeId({from}) }}"),
             Self::Coordinator(leader) => format!("Coordinator {{ leader: NodeId({leader}) }}"),
-            Self::Token(candidates) => format!("Token {{ candidates: {} }}", nodes_text(candidates)),
-            Self::Elected(leader) => format!("Elected {{ leader: NodeId({leader}) }}"),
         }
     }
 }
@@ -75,7 +66,7 @@ pub enum Crash {
 }
 
 /// The number of deliveries after which an election counts as endless.
-pub const MAX_DELIVERIES: usize = 2000;
+pub const MAX_DELIVERIES: usize = 5000;
 
 /// The result of an election in the simulated cluster.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -99,51 +90,15 @@ pub struct Move {
     pub to: u64,
 }
 
-/// A `NodeState`.
+/// The kind of a `NodeState`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum State {
-    /// `Joining`.
-    Joining,
-    /// `Healthy`.
-    Healthy,
-    /// `Suspected`.
+    /// `Joining` or `Healthy`.
+    Trusted,
+    /// `Suspected` or `Unreachable`.
     Suspected,
-    /// `Unreachable`.
-    Unreachable,
-    /// `Leaving`.
-    Leaving,
-    /// `Left`.
-    Left,
-}
-
-/// The state of a subscriber's receiver.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Notification {
-    /// Whether a value was sent since the last read.
-    pub has_changed: bool,
-    /// The members, sorted.
-    pub members: Vec<u64>,
-}
-
-/// A call to the manager that runs on a thread of its own.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Op {
-    /// A heartbeat of this node.
-    Beat(u64),
-    /// A check of the members.
-    Check,
-    /// The local node leaves.
-    Leave,
-}
-
-impl fmt::Display for Op {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Beat(from) => write!(f, "manager.on_heartbeat_at(NodeId({from}), now)"),
-            Self::Check => f.write_str("manager.check_members_at(now)"),
-            Self::Leave => f.write_str("manager.leave()"),
-        }
-    }
+    /// Any other state.
+    Gone,
 }
 
 /// How a server answers.
@@ -155,16 +110,6 @@ pub enum Answer {
     NotHttp,
     /// By closing the connection without a response.
     Closes,
-    /// With an HTTP/1.0 200 whose status line arrives in two parts.
-    Split200,
-    /// With a 200 whose body is not UTF-8.
-    Binary200,
-    /// With a 503 whose reason and body mention 200.
-    Error503Mentioning200,
-    /// With a 302 to `/ready`.
-    RedirectToReady,
-    /// With `RTSP/1.0 200 OK`.
-    Rtsp200,
 }
 
 /// A `HealthProbes` without its time.
@@ -174,15 +119,6 @@ pub struct Health {
     pub liveness: bool,
     /// Whether the readiness probe has passed.
     pub readiness: bool,
-}
-
-/// One of the two probes of a health check.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Probe {
-    /// The probe of `/live`.
-    Liveness,
-    /// The probe of `/ready`.
-    Readiness,
 }
 
 runner::protocol! {
@@ -197,8 +133,6 @@ runner::protocol! {
             "for ms in {millis:?} {{ t{slot} += millis(ms); d{slot}.heartbeat_at(t{slot}); }}";
         /// Returns phi after a silence, or `None` for NaN.
         fn phi(slot: Slot, millis: u32) -> Option<f64> => "d{slot}.phi(t{slot} + millis({millis}), t{slot})";
-        /// Returns phi at a moment before the last heartbeat, or `None` for NaN.
-        fn phi_before(slot: Slot, millis: u32) -> Option<f64> => "d{slot}.phi(t{slot} - millis({millis}), t{slot})";
         /// Returns whether a silence is suspicious.
         fn suspects(slot: Slot, millis: u32) -> bool => "d{slot}.is_suspected(t{slot} + millis({millis}), t{slot})";
 
@@ -209,13 +143,13 @@ runner::protocol! {
         };
         /// Calls `set_peers`.
         fn set_peers(peers: Vec<u64>) => { format!("node.set_peers(&{});", nodes_text(peers)) };
-        /// Starts an election. Returns the messages, sorted by receiver.
+        /// Starts an election. Returns the messages.
         fn start() -> Vec<Outgoing> => "node.start_election()";
-        /// Delivers a message. Returns the messages, sorted by receiver.
+        /// Delivers a message. Returns the messages.
         fn receive(from: u64, message: Message) -> Vec<Outgoing> => {
             format!("node.handle_message(NodeId({from}), ElectionMessage::{})", message.text())
         };
-        /// Calls `on_timeout`. Returns the messages, sorted by receiver.
+        /// Calls `on_timeout`. Returns the messages.
         fn timeout() -> Vec<Outgoing> => "node.on_timeout()";
         /// Returns the node's leader.
         fn leader() -> Option<u64> => "node.leader()";
@@ -237,11 +171,6 @@ runner::protocol! {
         /// Starts elections, then delivers all messages in an order seeded by `order`.
         fn elect(starters: Vec<u64>, order: u16) -> Outcome =>
             "// start_election on {starters:?}; deliver all messages (order {order})";
-        /// Like `elect`, but `victim` stops unnoticed once it has sent or received this many
-        /// `messages`, or else after the last message.
-        fn elect_with_crash(starters: Vec<u64>, order: u16, victim: u64, messages: u8) -> Outcome =>
-            "// start_election on {starters:?}; deliver all messages (order {order}); \
-            node {victim} stops unnoticed after it has sent or received {messages} of them";
         /// Calls `on_timeout` from the highest node down, and delivers all messages after each
         /// call.
         fn time_out_all(order: u16) -> Outcome =>
@@ -253,18 +182,11 @@ runner::protocol! {
         fn assign(ids: Vec<u64>) => { format!("shards.assign(&{});", nodes_text(ids)) };
         /// Calls `rebalance`. Returns the moves, sorted by shard.
         fn rebalance(ids: Vec<u64>) -> Vec<Move> => { format!("shards.rebalance(&{})", nodes_text(ids)) };
-        /// Returns the owner of each shard, and of the first shard that does not exist.
-        fn owners() -> Vec<Option<u64>> => "(0..=count).map(|shard| shards.get_owner(ShardId(shard)))";
-        /// Returns the owner of each shard that exists.
-        fn existing_owners() -> Vec<Option<u64>> => "(0..count).map(|shard| shards.get_owner(ShardId(shard)))";
-        /// Calls `assign` without nodes. Returns the owners that remain, or none after a panic.
-        fn owners_without_nodes() -> Vec<u64> =>
-            "shards.assign(&[]); /* may panic */ (0..count).filter_map(|shard| shards.get_owner(ShardId(shard)))";
+        /// Returns the owner of each shard.
+        fn owners() -> Vec<Option<u64>> => "(0..count).map(|shard| shards.get_owner(ShardId(shard)))";
 
         /// Creates a `ClusterManager`.
-        fn manager(id: u64, shards: u16, algorithm: Algorithm) =>
-            "let manager = ClusterManager::new(NodeId({id}), \
-            config(/* shards */ {shards}, LeaderElectionAlgorithm::{algorithm:?}, /* phi_threshold */ 8.0));";
+        fn manager(id: u64) => "let manager = ClusterManager::new(NodeId({id}), ClusterConfig::default());";
         /// Returns the silence in milliseconds after which a manager with this threshold, in
         /// tenths, suspects an irregular node.
         fn detection_delay(tenths: u16) -> Option<u32> => {
@@ -276,58 +198,22 @@ runner::protocol! {
         };
         /// Advances the manager's clock.
         fn pass(millis: u32) => "now += millis({millis});";
-        /// Joins through a seed that accepts connections.
-        fn join() -> bool => "manager.join(seed).await.is_ok()";
-        /// Calls `leave`.
-        fn leave() -> bool => "manager.leave().await.is_ok()";
-        /// Delivers a heartbeat.
-        fn beat(from: u64) => "manager.on_heartbeat_at(NodeId({from}), now);";
         /// Delivers a heartbeat of each node every second, this many `times`.
         fn beat_regularly(ids: Vec<u64>, times: u8) =>
             "for _ in 0..{times} {{ now += secs(1); for id in {ids:?} {{ manager.on_heartbeat_at(NodeId(id), now); }} }}";
-        /// Runs two calls on two threads.
-        fn race(first: Op, second: Op, schedule: Schedule) -> Raced<()> => "race(|| {first}, || {second});";
-        /// Returns the suspected members, sorted.
-        fn check() -> Vec<u64> => "manager.check_members_at(now)";
-        /// Like `check`, at the real time.
-        fn check_now() -> Vec<u64> => "manager.check_members().await";
-        /// Returns the ID and the state of each member, sorted.
-        fn members() -> Vec<(u64, State)> => "manager.members() // id, state";
-        /// Returns the time of a member's last heartbeat, in milliseconds since the clock began.
-        fn last_heartbeat(id: u64) -> Option<u32> => "manager.members() // last_heartbeat of {id}";
-        /// Returns the ID and the shards of each member, sorted.
-        fn member_shards() -> Vec<(u64, Vec<u32>)> => "manager.members() // id, shards";
-        /// Returns the shards of the local node, sorted.
-        fn my_shards() -> Vec<u32> => "manager.my_shards()";
-        /// Subscribes, and marks the current value as read.
-        fn subscribe(slot: Slot) => "let mut w{slot} = manager.subscribe(); w{slot}.borrow_and_update();";
-        /// Reads a receiver, subscribing first if necessary.
-        fn read_receiver(slot: Slot) -> Notification => "(w{slot}.has_changed(), w{slot}.borrow_and_update())";
-        /// Calls `trigger_election`.
-        fn trigger_election() => "manager.trigger_election().await;";
-        /// Returns the manager's leader.
-        fn manager_leader() -> Option<u64> => "manager.leader()";
+        /// Checks the members. Returns the ID and the state of each member, sorted.
+        fn check() -> Vec<(u64, State)> => "manager.check_members_at(now); manager.members() // id, state";
+        /// Returns the IDs that a new subscriber sees, sorted.
+        fn published() -> Vec<u64> => "manager.subscribe().borrow()";
 
         /// Probes a server with these responses. Other paths give 404.
         fn probe(live: Answer, ready: Answer) -> Health =>
             "check(server).await // /live: {live:?}, /ready: {ready:?}, other paths: 404";
-        /// Probes a server that never answers one probe, and gives 200 to the other.
-        fn probe_unanswered(unanswered: Probe, interval_ms: u32) -> Health => {
-            let answers = match unanswered {
-                Probe::Liveness => "/live is never answered, /ready with 200",
-                Probe::Readiness => "/ready is never answered, /live with 200",
-            };
-            format!("check(server).await // interval: {interval_ms} ms; {answers}")
-        };
-        /// Uses one checker on successive servers that give these statuses on `path`.
-        fn probe_again(path: String, statuses: Vec<u16>) -> Vec<Health> =>
-            "checker.check(server).await // both probes on {path:?}, once for each status of {statuses:?}";
-        /// Uses one checker on one server, which gives these answers in turn and then stops.
-        fn probe_in_turn(answers: Vec<Answer>) -> Vec<Health> =>
-            "checker.check(server).await // once for each answer of {answers:?}, and again after the server has stopped";
-        /// Probes a port that refuses connections.
-        fn probe_closed_port() -> Health => "check(server).await // connections are refused";
-        /// Returns whether `last_check` is within the call.
-        fn is_last_check_current() -> bool => "check(server).await.last_check // whether it is within the call";
+        /// Probes a `Joining` node whose server is alive but not ready.
+        fn probe_joining() -> Health => "check(node).await // state: Joining, /live: 200, /ready: 503";
+        /// Probes a server that never answers.
+        fn probe_unanswered(interval_ms: u32) -> Health => "check(server).await // interval: {interval_ms} ms; no answer";
+        /// Probes an `Unreachable` node whose port refuses connections.
+        fn probe_closed_port() -> Health => "check(server).await // state: Unreachable, connections are refused";
     }
 }

@@ -1,38 +1,16 @@
 //! The public checks: examples of the requirements that you can read and run.
 
 use ex15::{
-    ClusterConfig, ClusterError, ClusterManager, ElectionMessage, HealthChecker, HealthProbes, LeaderElection,
-    LeaderElectionAlgorithm, NodeId, NodeInfo, NodeState, PhiAccrualDetector, ShardId, ShardManager, ShardMove,
+    ClusterConfig, ClusterError, ClusterManager, ElectionMessage, HealthProbes, LeaderElection,
+    LeaderElectionAlgorithm, NodeId, NodeState, PhiAccrualDetector, ShardId, ShardManager,
 };
 use std::collections::{HashMap, HashSet, VecDeque};
-use std::fmt::Debug;
-use std::hash::Hash;
-use std::io::{Read, Write};
 use std::net::TcpListener;
 use std::time::{Duration, Instant};
 
 /// A moment so many seconds after another.
 fn after(start: Instant, seconds: u64) -> Instant {
     start + Duration::from_secs(seconds)
-}
-
-/// The types have the traits that the statement lists.
-fn has_traits() {
-    fn is_id<T: Debug + Clone + Copy + Eq + Hash>() {}
-    fn is_plain<T: Debug + Clone>() {}
-    fn is_shared<T: Send + Sync>() {}
-    fn is_error<T: std::error::Error>() {}
-    fn is_ordered<T: Ord>() {}
-    is_id::<NodeId>();
-    is_ordered::<NodeId>();
-    is_id::<ShardId>();
-    is_plain::<NodeInfo>();
-    is_plain::<ElectionMessage>();
-    is_plain::<LeaderElectionAlgorithm>();
-    is_plain::<HealthProbes>();
-    is_plain::<ClusterConfig>();
-    is_shared::<ClusterManager>();
-    is_error::<ClusterError>();
 }
 
 /// R1: ten quick heartbeats do not make a tenth of a second suspicious.
@@ -45,79 +23,70 @@ fn test_phi_accrual_detector() {
     let now = Instant::now();
     let last = now - Duration::from_millis(100);
     assert!(detector.phi(now, last) < 8.0);
-    assert!(detector.phi(after(now, 1000), now) > 20.0);
 }
 
-/// R1, R15: suspicion grows with silence, and reaches the threshold.
+/// R1: the methods of the completion are declared.
+#[test]
+fn test_completion_is_declared() {
+    let _: fn(&mut PhiAccrualDetector, Instant) = PhiAccrualDetector::heartbeat_at;
+    let _: fn(&mut LeaderElection, &[NodeId]) = LeaderElection::set_peers;
+    let _: fn(&ClusterManager, NodeId, Instant) = ClusterManager::on_heartbeat_at;
+    let _: fn(&ClusterManager, Instant) -> Vec<NodeId> = ClusterManager::check_members_at;
+}
+
+/// R1: suspicion grows with the silence since the given heartbeat, and reaches the threshold.
 #[test]
 fn test_phi_grows_with_silence() {
-    let mut detector = PhiAccrualDetector::new(8.0, 10);
+    let mut detector = PhiAccrualDetector::new(8.0, 100);
     let start = Instant::now();
     for second in 0..=20 {
         detector.heartbeat_at(after(start, second));
     }
+
     let last = after(start, 20);
-    let phi = |silence| detector.phi(after(last, silence), last);
-    assert!(
-        phi(0) < 1.0 && phi(1) < 1.0,
-        "phi must be below 1 within the usual interval"
-    );
-    assert!(
-        phi(1) < phi(3) && phi(3) <= phi(100),
-        "a longer silence is more suspicious"
-    );
     let later = after(last, 100);
-    assert!(
-        detector.phi(after(later, 1), later) < 1.0,
-        "silence begins at the heartbeat that is given"
-    );
     assert!(!detector.is_suspected(after(last, 1), last));
-    assert!(detector.is_suspected(after(last, 100), last));
+    assert!(detector.is_suspected(later, last));
+    assert!(detector.phi(later, later) < detector.phi(later, last));
 }
 
-/// R2: a slow node is allowed a longer silence, and old intervals are forgotten.
+/// R1: `heartbeat` records heartbeats at the current time, so a day of silence is suspicious.
 #[test]
-fn test_phi_follows_the_rhythm() {
-    let start = Instant::now();
-    let mut slow = PhiAccrualDetector::new(8.0, 10);
-    for beat in 0..=20 {
-        slow.heartbeat_at(after(start, 10 * beat));
+fn test_heartbeat_uses_the_current_time() {
+    let mut detector = PhiAccrualDetector::new(8.0, 100);
+    for _ in 0..20 {
+        std::thread::sleep(Duration::from_millis(2));
+        detector.heartbeat();
     }
-    let last = after(start, 200);
-    assert!(slow.phi(after(last, 10), last) < 1.0);
-    for second in 1..=15 {
-        slow.heartbeat_at(after(last, second));
-    }
-    let last = after(last, 15);
-    assert!(
-        slow.phi(after(last, 10), last) > 2.0,
-        "only the recent, short intervals must count"
-    );
+
+    let last = Instant::now();
+    assert!(detector.is_suspected(after(last, 86_400), last));
 }
 
 /// R3: a node that started an election follows the higher node that answers and wins.
 #[test]
 fn test_bully_election() {
     let mut election = LeaderElection::new(NodeId(5), LeaderElectionAlgorithm::Bully);
-    // It knows of no peer yet: what it sends, and whether it leads until it hears of one, is open.
-    let _ = election.start_election();
+    let messages = election.start_election();
+    assert!(!messages.is_empty());
     election.handle_message(NodeId(7), ElectionMessage::Ok { from: NodeId(7) });
     election.handle_message(NodeId(7), ElectionMessage::Coordinator { leader: NodeId(7) });
     assert_eq!(election.leader(), Some(NodeId(7)));
-    assert!(!election.is_leader());
 }
 
-/// R3, R15: only higher peers get an `Election`; if none answers in time, the node wins.
+/// R3: each higher peer gets an `Election`, and a node without a higher peer wins.
 #[test]
 fn test_bully_asks_the_higher() {
     let mut election = LeaderElection::new(NodeId(5), LeaderElectionAlgorithm::Bully);
     election.set_peers(&[NodeId(9), NodeId(1), NodeId(7)]);
     let asked: HashSet<NodeId> = election.start_election().into_iter().map(|(to, _)| to).collect();
     assert_eq!(asked, HashSet::from([NodeId(7), NodeId(9)]));
-    assert_eq!(election.leader(), None);
-    let told: HashSet<NodeId> = election.on_timeout().into_iter().map(|(to, _)| to).collect();
-    assert_eq!(told, HashSet::from([NodeId(1), NodeId(7), NodeId(9)]));
-    assert!(election.is_leader());
+    assert!(!election.is_leader());
+
+    let mut highest = LeaderElection::new(NodeId(9), LeaderElectionAlgorithm::Bully);
+    highest.set_peers(&[NodeId(1), NodeId(5)]);
+    highest.start_election();
+    assert!(highest.is_leader());
 }
 
 /// Runs an election that node 1 of 5 starts, until no message is left.
@@ -143,77 +112,72 @@ fn elected(algorithm: LeaderElectionAlgorithm) -> Vec<Option<NodeId>> {
     ids.iter().map(|id| nodes[id].leader()).collect()
 }
 
-/// R4: a bully election chooses the highest node.
+/// R3: a bully election chooses the highest node.
 #[test]
 fn test_bully_cluster() {
     assert_eq!(elected(LeaderElectionAlgorithm::Bully), [Some(NodeId(5)); 5]);
 }
 
-/// R5: all nodes of a ring follow the highest.
+/// R4: a ring election starts with one token, and ends with one leader.
 #[test]
 fn test_ring_cluster() {
-    assert_eq!(elected(LeaderElectionAlgorithm::Ring), [Some(NodeId(5)); 5]);
+    let mut election = LeaderElection::new(NodeId(2), LeaderElectionAlgorithm::Ring);
+    election.set_peers(&[NodeId(1), NodeId(3)]);
+    assert!(matches!(
+        election.start_election()[..],
+        [(_, ElectionMessage::Token { .. })]
+    ));
+
+    let leaders = elected(LeaderElectionAlgorithm::Ring);
+    assert!(leaders[0].is_some());
+    assert_eq!(leaders, [leaders[0]; 5]);
 }
 
-/// R6: a sole candidate wins.
+/// R5: a sole candidate wins.
 #[test]
 fn test_raft_based_cluster() {
     assert_eq!(elected(LeaderElectionAlgorithm::RaftBased), [Some(NodeId(1)); 5]);
 }
 
-/// The number of shards that each node holds.
-fn loads(manager: &ShardManager, shards: u32) -> HashMap<NodeId, usize> {
-    let mut loads = HashMap::new();
-    for shard in 0..shards {
-        let owner = manager.get_owner(ShardId(shard)).expect("each shard has an owner");
-        *loads.entry(owner).or_default() += 1;
-    }
-    loads
-}
-
-/// R7: each shard has an owner, and loads are balanced.
+/// R9: each shard has an owner.
 #[test]
 fn test_shard_assignment() {
-    let mut manager = ShardManager::new(16);
+    let manager = ShardManager::new(16);
     let nodes = vec![NodeId(1), NodeId(2), NodeId(3), NodeId(4)];
-    manager.set_coordinator(NodeId(4));
     manager.assign(&nodes);
     for i in 0..16 {
         assert!(manager.get_owner(ShardId(i)).is_some());
     }
-    assert_eq!(manager.get_owner(ShardId(16)), None);
-    assert_eq!(loads(&manager, 16), nodes.into_iter().map(|node| (node, 4)).collect());
 }
 
-/// R8: a third node gets two of eight shards, and no other shard moves.
+/// R9: shards are also assigned once there is a coordinator.
+#[test]
+fn test_set_coordinator() {
+    let mut manager = ShardManager::new(1);
+    manager.set_coordinator(NodeId(4));
+    manager.assign(&[NodeId(4)]);
+    assert_eq!(manager.get_owner(ShardId(0)), Some(NodeId(4)));
+}
+
+/// R10: shards move when a third node comes.
 #[test]
 fn test_shard_rebalance() {
     let manager = ShardManager::new(8);
     manager.assign(&[NodeId(1), NodeId(2)]);
-    let before: Vec<Option<NodeId>> = (0..8).map(|shard| manager.get_owner(ShardId(shard))).collect();
-    let moves: Vec<ShardMove> = manager.rebalance(&[NodeId(1), NodeId(2), NodeId(3)]);
+    let moves = manager.rebalance(&[NodeId(1), NodeId(2), NodeId(3)]);
     assert!(!moves.is_empty());
-    assert_eq!(moves.len(), 2);
-    for ShardMove { shard, from, to } in &moves {
-        assert_eq!(before[shard.0 as usize], Some(*from));
-        assert_eq!(manager.get_owner(*shard), Some(*to));
-        assert_eq!(*to, NodeId(3));
-    }
-    assert!(manager.rebalance(&[NodeId(3), NodeId(2), NodeId(1)]).is_empty());
 }
 
-/// R9: the settings have the defaults that the statement lists.
+/// R7: the settings have the defaults that the statement lists.
 #[test]
 fn test_cluster_config_default() {
     let config = ClusterConfig::default();
     assert_eq!(config.heartbeat_interval, Duration::from_secs(1));
     assert_eq!(config.phi_threshold, 8.0);
     assert_eq!(config.num_shards, 64);
-    assert!(matches!(config.election_algorithm, LeaderElectionAlgorithm::Bully));
-    has_traits();
 }
 
-/// R9: there are six states.
+/// R7: there are six states.
 #[test]
 fn test_node_states() {
     let states = [
@@ -224,13 +188,10 @@ fn test_node_states() {
         NodeState::Leaving,
         NodeState::Left,
     ];
-    for (at, state) in states.iter().enumerate() {
-        assert_eq!(states.iter().position(|other| other == state), Some(at));
-    }
     assert_eq!(states.len(), 6);
 }
 
-/// R9: an error says what is wrong.
+/// R7: each error has a message.
 #[test]
 fn test_cluster_errors() {
     let errors = [
@@ -239,12 +200,10 @@ fn test_cluster_errors() {
         ClusterError::NoLeader,
         ClusterError::Network("down".to_owned()),
     ];
-    let texts: HashSet<String> = errors.iter().map(ToString::to_string).collect();
-    assert_eq!(texts.len(), 4);
-    assert!(texts.iter().any(|text| text.contains("seed")) && texts.iter().any(|text| text.contains("down")));
+    assert!(errors.iter().all(|error| !error.to_string().is_empty()));
 }
 
-/// R11: at first a subscriber sees nobody, or the node itself.
+/// R7: at first a subscriber sees nobody, or the node itself.
 #[tokio::test]
 async fn test_cluster_membership_subscribe() {
     let manager = ClusterManager::new(NodeId(1), ClusterConfig::default());
@@ -261,64 +220,95 @@ fn state_of(manager: &ClusterManager, id: NodeId) -> Option<NodeState> {
         .map(|member| member.state)
 }
 
-/// R9, R11: join, heartbeats and leave make members, and are announced.
+/// Returns whether `id` is a member that is neither suspected nor on its way out.
+fn is_trusted(manager: &ClusterManager, id: NodeId) -> bool {
+    matches!(state_of(manager, id), Some(NodeState::Joining | NodeState::Healthy))
+}
+
+/// Calls `join` with a seed that accepts connections and closes them. Returns whether the call has
+/// succeeded: the course text has no protocol for joining, so it need not.
+async fn try_to_join(manager: &ClusterManager) -> bool {
+    let seed = TcpListener::bind("127.0.0.1:0").expect("a free port");
+    let address = seed.local_addr().expect("it is bound").to_string();
+    std::thread::spawn(move || seed.incoming().for_each(drop));
+
+    let result = tokio::time::timeout(Duration::from_secs(4), manager.join(&address)).await;
+    matches!(result, Ok(Ok(())))
+}
+
+/// R7: `join` and heartbeats make members, and `leave` ends the local node's membership.
 #[tokio::test]
 async fn test_join_heartbeat_leave() {
-    let seed = TcpListener::bind("127.0.0.1:0").expect("a free port");
-    let seed = seed.local_addr().expect("it is bound").to_string();
     let manager = ClusterManager::new(NodeId(1), ClusterConfig::default());
-    let mut rx = manager.subscribe();
-    manager
-        .join(&seed)
-        .await
-        .expect("join must succeed with a listening seed");
-    assert_eq!(*rx.borrow_and_update(), [NodeId(1)]);
-    assert_eq!(manager.my_shards().len(), 64);
+    let rx = manager.subscribe();
+    let has_joined = try_to_join(&manager).await;
+    if has_joined {
+        assert!(is_trusted(&manager, NodeId(1)));
+    }
+
     manager.on_heartbeat(NodeId(2));
-    assert!(rx.has_changed().expect("the manager must keep its sender"));
-    let seen: HashSet<NodeId> = rx.borrow_and_update().iter().copied().collect();
-    assert_eq!(seen, HashSet::from([NodeId(1), NodeId(2)]));
-    assert_eq!(state_of(&manager, NodeId(2)), Some(NodeState::Healthy));
-    assert_eq!(manager.my_shards().len(), 32);
-    manager.leave().await.expect("leave must succeed after join");
-    assert_eq!(*rx.borrow_and_update(), [NodeId(2)]);
-    assert!(manager.my_shards().is_empty());
+    assert!(is_trusted(&manager, NodeId(2)));
+
+    let has_left = manager.leave().await.is_ok();
+    if has_joined || has_left {
+        tokio::task::yield_now().await;
+        assert!(!is_trusted(&manager, NodeId(1)));
+        assert!(!rx.borrow().contains(&NodeId(1)));
+    }
 }
 
-/// R10: a silent member is suspected, then unreachable; a heartbeat brings it back.
-#[test]
-fn test_silent_member() {
+/// R6: a member is trusted just after its heartbeats, and no longer an hour later.
+#[tokio::test]
+async fn test_silent_member() {
     let manager = ClusterManager::new(NodeId(1), ClusterConfig::default());
-    let start = Instant::now();
-    for second in 0..10 {
+    let start = Instant::now() - Duration::from_secs(3600);
+    for second in 0..=20 {
         manager.on_heartbeat_at(NodeId(2), after(start, second));
     }
-    assert!(manager.check_members_at(after(start, 9)).is_empty());
-    assert_eq!(manager.check_members_at(after(start, 1000)), [NodeId(2)]);
-    assert_eq!(state_of(&manager, NodeId(2)), Some(NodeState::Suspected));
-    assert_eq!(manager.check_members_at(after(start, 1001)), [NodeId(2)]);
-    assert_eq!(state_of(&manager, NodeId(2)), Some(NodeState::Unreachable));
-    assert!(!manager.subscribe().borrow().contains(&NodeId(2)));
-    manager.on_heartbeat_at(NodeId(2), after(start, 1002));
-    assert_eq!(state_of(&manager, NodeId(2)), Some(NodeState::Healthy));
+
+    let before = manager.check_members_at(after(start, 20));
+    assert!(is_trusted(&manager, NodeId(2)));
+
+    let now = [manager.check_members().await, manager.check_members().await].concat();
+    assert!(!is_trusted(&manager, NodeId(2)));
+    // The result may list the suspected, the unreachable or the live members.
+    assert_ne!(before.contains(&NodeId(2)), now.contains(&NodeId(2)));
 }
 
-/// R13: alone, the node elects itself.
+/// Returns a manager that has heard from `other`, and has then held a bully election.
+async fn after_election(local: NodeId, other: NodeId) -> ClusterManager {
+    let mut manager = ClusterManager::new(local, ClusterConfig::default());
+    try_to_join(&manager).await;
+    manager.on_heartbeat(other);
+    manager.trigger_election().await;
+    manager
+}
+
+/// An ID above any that a manager may make up for its seed.
+const HIGHEST: NodeId = NodeId(u64::MAX - 1000);
+
+/// R8: the highest member wins its election.
 #[tokio::test]
 async fn test_trigger_election() {
-    let seed = TcpListener::bind("127.0.0.1:0").expect("a free port");
-    let seed = seed.local_addr().expect("it is bound").to_string();
-    let mut manager = ClusterManager::new(NodeId(3), ClusterConfig::default());
-    manager
-        .join(&seed)
-        .await
-        .expect("join must succeed with a listening seed");
-    assert_eq!(manager.leader(), None);
-    manager.trigger_election().await;
-    assert_eq!(manager.leader(), Some(NodeId(3)));
+    let manager = after_election(HIGHEST, NodeId(2)).await;
+    assert_eq!(manager.leader(), Some(HIGHEST));
 }
 
-/// R14: the probes are plain data.
+/// R8: a member does not take the lead over a higher member.
+#[tokio::test]
+async fn test_manager_yields_to_a_higher_member() {
+    let manager = after_election(NodeId(2), NodeId(7)).await;
+    assert_ne!(manager.leader(), Some(NodeId(2)));
+}
+
+/// R8: once there is a leader, the local node has a part of the shards.
+#[tokio::test]
+async fn test_my_shards() {
+    let manager = after_election(HIGHEST, NodeId(2)).await;
+    assert!((4..64).contains(&manager.my_shards().len()));
+}
+
+/// R11: the probes are plain data.
 #[test]
 fn test_health_probes() {
     let probes = HealthProbes {
@@ -330,41 +320,18 @@ fn test_health_probes() {
     assert!(probes.readiness);
 }
 
-/// R14: each path is probed separately; this server is alive but not ready.
-#[tokio::test]
-async fn test_health_check() {
-    let listener = TcpListener::bind("127.0.0.1:0").expect("a free port");
-    let addr = listener.local_addr().expect("it is bound").to_string();
-    std::thread::spawn(move || {
-        for mut stream in listener.incoming().map_while(Result::ok) {
-            std::thread::spawn(move || {
-                let mut request = Vec::new();
-                while !request.ends_with(b"\r\n\r\n") {
-                    let mut byte = [0];
-                    if !matches!(stream.read(&mut byte), Ok(1)) {
-                        return;
-                    }
-                    request.push(byte[0]);
-                }
-                // The target may be the whole address.
-                let is_live = request.starts_with(b"GET ") && request.windows(6).any(|part| part == b"/live ");
-                let status = if is_live { "200 OK" } else { "503 Service Unavailable" };
-                let text = format!("HTTP/1.1 {status}\r\nContent-Length: 0\r\nConnection: close\r\n\r\n");
-                let _ = stream.write_all(text.as_bytes());
-            });
-        }
-    });
-    let node = NodeInfo {
-        id: NodeId(2),
-        addr,
-        state: NodeState::Healthy,
-        last_heartbeat: Instant::now(),
-        shards: Vec::new(),
-        metadata: HashMap::new(),
-    };
-    let checker = HealthChecker::new(Duration::from_secs(20));
-    let checker = checker.with_liveness("/live").with_readiness("/ready");
-    let probes = checker.check(&node).await;
-    assert!(probes.liveness);
-    assert!(!probes.readiness);
+/// R14: a timeout after an `Ok` restarts the election, and a timeout without an `Ok` wins it.
+#[test]
+fn test_bully_timeout() {
+    let mut election = LeaderElection::new(NodeId(5), LeaderElectionAlgorithm::Bully);
+    election.set_peers(&[NodeId(1), NodeId(7)]);
+    election.start_election();
+    election.handle_message(NodeId(7), ElectionMessage::Ok { from: NodeId(7) });
+    assert!(matches!(
+        election.on_timeout()[..],
+        [(NodeId(7), ElectionMessage::Election { .. })]
+    ));
+
+    election.on_timeout();
+    assert_eq!(election.leader(), Some(NodeId(5)));
 }

@@ -1,7 +1,7 @@
 //! A simulated cluster. Links are FIFO and take turns at random. Messages to stopped nodes are
 //! lost.
 
-use super::messages::{describe_leader, new_node, to_node_ids};
+use super::messages::{describe_leader, new_node, to_algorithm, to_node_ids};
 use ex15::{ElectionMessage, LeaderElection, NodeId};
 use ex15_protocol::{Algorithm, Crash, MAX_DELIVERIES, Outcome};
 use runner::collections::VecMap;
@@ -21,7 +21,7 @@ pub struct Cluster {
 
 impl Cluster {
     /// Creates a cluster in which each node has all others as peers.
-    pub fn new(algorithm: Algorithm, ids: &[u64]) -> Self {
+    pub(super) fn new(algorithm: Algorithm, ids: &[u64]) -> Self {
         let mut nodes = VecMap::new();
         for &id in ids {
             nodes.insert(id, new_node(id, algorithm, &peers_of(id, ids)));
@@ -36,7 +36,7 @@ impl Cluster {
     }
 
     /// Stops a node. If the crash is announced, the other nodes get new lists of peers.
-    pub fn crash(&mut self, id: u64, kind: Crash) {
+    pub(super) fn crash(&mut self, id: u64, kind: Crash) {
         self.nodes.remove(&id);
         self.network.crash(id);
 
@@ -46,8 +46,9 @@ impl Cluster {
     }
 
     /// Starts or restarts a node with no state. All nodes get new lists of peers.
-    pub fn revive(&mut self, id: u64) {
-        self.nodes.insert(id, new_node(id, self.algorithm, &[]));
+    pub(super) fn revive(&mut self, id: u64) {
+        self.nodes
+            .insert(id, LeaderElection::new(NodeId(id), to_algorithm(self.algorithm)));
         self.network.restart(id);
         self.announce_peers();
     }
@@ -62,7 +63,7 @@ impl Cluster {
 
     /// Starts an election on each of the `starters`, and delivers all messages in the order that
     /// `seed` chooses.
-    pub fn elect(&mut self, starters: &[u64], seed: u16) -> Outcome {
+    pub(super) fn elect(&mut self, starters: &[u64], seed: u16) -> Outcome {
         self.winners.clear();
         for &id in starters {
             self.call_node(id, LeaderElection::start_election);
@@ -73,18 +74,8 @@ impl Cluster {
         self.finish_step(is_quiet)
     }
 
-    /// Like [`Self::elect`], but `victim` stops once it has sent or received this many `messages`.
-    pub fn elect_with_crash(&mut self, starters: &[u64], seed: u16, victim: u64, messages: u8) -> Outcome {
-        self.network.crash_after(victim, messages.into());
-        let is_quiet = self.elect(starters, seed).is_quiet;
-
-        // The election may have ended before the victim had that many messages.
-        self.crash(victim, Crash::Silent);
-        self.finish_step(is_quiet)
-    }
-
     /// Times out each node, from the highest down, and delivers all messages after each timeout.
-    pub fn time_out_all(&mut self, seed: u16) -> Outcome {
+    pub(super) fn time_out_all(&mut self, seed: u16) -> Outcome {
         self.winners.clear();
         let running: Vec<u64> = self.nodes.keys().copied().collect();
 

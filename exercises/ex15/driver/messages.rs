@@ -38,46 +38,22 @@ pub(super) fn to_message(message: &Message) -> ElectionMessage {
         Message::Coordinator(leader) => ElectionMessage::Coordinator {
             leader: NodeId(*leader),
         },
-        Message::Token(candidates) => ElectionMessage::Token {
-            candidates: to_node_ids(candidates),
-        },
-        Message::Elected(leader) => ElectionMessage::Elected {
-            leader: NodeId(*leader),
-        },
     }
 }
 
-pub(super) fn from_message(message: ElectionMessage) -> Message {
-    match message {
-        ElectionMessage::Election { from } => Message::Election(from.0),
-        ElectionMessage::Ok { from } => Message::Ok(from.0),
-        ElectionMessage::Coordinator { leader } => Message::Coordinator(leader.0),
-        ElectionMessage::Token { candidates } => Message::Token(candidates.into_iter().map(|node| node.0).collect()),
-        ElectionMessage::Elected { leader } => Message::Elected(leader.0),
-    }
-}
-
-/// Converts the messages that a node has `sent`, and sorts them by receiver and then by kind.
+/// Converts the bully messages that a node has `sent`, and leaves out all other messages.
 pub(super) fn to_outgoing(sent: Vec<(NodeId, ElectionMessage)>) -> Vec<Outgoing> {
     let mut messages = Vec::new();
     for (to, message) in sent {
-        messages.push(Outgoing {
-            to: to.0,
-            message: from_message(message),
-        });
+        let message = match message {
+            ElectionMessage::Election { from } => Message::Election(from.0),
+            ElectionMessage::Ok { from } => Message::Ok(from.0),
+            ElectionMessage::Coordinator { leader } => Message::Coordinator(leader.0),
+            _ => continue,
+        };
+        messages.push(Outgoing { to: to.0, message });
     }
 
-    sort_by_key(&mut messages, |outgoing| (outgoing.to, rank_of_kind(&outgoing.message)));
+    sort_by_key(&mut messages, |outgoing| outgoing.to);
     messages
-}
-
-/// Returns the place of a message among the messages to one receiver.
-fn rank_of_kind(message: &Message) -> u8 {
-    match message {
-        Message::Election(_) => 0,
-        Message::Ok(_) => 1,
-        Message::Coordinator(_) => 2,
-        Message::Token(_) => 3,
-        Message::Elected(_) => 4,
-    }
 }

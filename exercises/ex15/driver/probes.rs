@@ -4,8 +4,8 @@ use std::collections::HashMap;
 use std::net::SocketAddr;
 use std::time::{Duration, Instant};
 
-use ex15::{HealthChecker, HealthProbes, NodeId, NodeInfo, NodeState};
-use ex15_protocol::{Answer, Health, Probe};
+use ex15::{HealthChecker, NodeId, NodeInfo, NodeState};
+use ex15_protocol::{Answer, Health};
 use tokio::net::TcpSocket;
 
 use super::server::Server;
@@ -30,21 +30,23 @@ fn new_checker(interval: Duration) -> HealthChecker {
         .with_readiness(READY_PATH)
 }
 
-/// Calls `check` on a node at `address`.
-fn check_node(checker: &HealthChecker, address: SocketAddr) -> HealthProbes {
+/// Calls `check` on a node at `address`, whose last heartbeat fits its `state`.
+fn check_health(checker: &HealthChecker, address: SocketAddr, state: NodeState) -> Health {
+    let silence = if state == NodeState::Unreachable {
+        Duration::from_secs(3600)
+    } else {
+        Duration::ZERO
+    };
     let node = NodeInfo {
         id: NodeId(1),
         addr: address.to_string(),
-        state: NodeState::Healthy,
-        last_heartbeat: Instant::now(),
+        state,
+        last_heartbeat: Instant::now() - silence,
         shards: Vec::new(),
         metadata: HashMap::new(),
     };
-    runner::aio::block_on(checker.check(&node))
-}
 
-fn check_health(checker: &HealthChecker, address: SocketAddr) -> Health {
-    let probes = check_node(checker, address);
+    let probes = runner::aio::block_on(checker.check(&node));
     Health {
         liveness: probes.liveness,
         readiness: probes.readiness,
@@ -54,54 +56,19 @@ fn check_health(checker: &HealthChecker, address: SocketAddr) -> Health {
 /// Checks a server that gives these answers to the two probes.
 pub(super) fn probe(live: Answer, ready: Answer) -> Health {
     let server = start_server(Some(live), Some(ready));
-    check_health(&new_checker(PATIENT_INTERVAL), server.address)
+    check_health(&new_checker(PATIENT_INTERVAL), server.address, NodeState::Healthy)
 }
 
-/// Checks a server that never answers one probe, and lets the other probe pass.
-pub(super) fn probe_unanswered(unanswered: Probe, interval: Duration) -> Health {
-    let server = match unanswered {
-        Probe::Liveness => start_server(None, Some(SUCCESS)),
-        Probe::Readiness => start_server(Some(SUCCESS), None),
-    };
-    check_health(&new_checker(interval), server.address)
+/// Checks a server that never answers.
+pub(super) fn probe_unanswered(interval: Duration) -> Health {
+    let server = start_server(None, None);
+    check_health(&new_checker(interval), server.address, NodeState::Healthy)
 }
 
-/// Uses one checker, with both probes on `path`, on a new server for each of the `statuses`.
-pub(super) fn probe_again(path: &str, statuses: &[u16]) -> Vec<Health> {
-    let checker = HealthChecker::new(PATIENT_INTERVAL)
-        .with_readiness(path)
-        .with_liveness(path);
-
-    let mut results = Vec::new();
-    for &status in statuses {
-        let server = Server::start();
-        server.set_answer(path, Some(Answer::Status(status)));
-        results.push(check_health(&checker, server.address));
-    }
-    results
-}
-
-/// Checks one server once for each of its `answers`, and again after the server has stopped.
-pub(super) fn probe_in_turn(answers: &[Answer]) -> Vec<Health> {
-    let checker = new_checker(PATIENT_INTERVAL);
-    let server = Server::start();
-    let address = server.address;
-
-    let mut results = Vec::new();
-    for &answer in answers {
-        server.set_answer(LIVE_PATH, Some(answer));
-        server.set_answer(READY_PATH, Some(answer));
-        results.push(check_health(&checker, address));
-    }
-    drop(server);
-
-    // A bound socket that does not listen keeps other servers off the port.
-    let socket = TcpSocket::new_v4().expect("the host has a free socket");
-    let _ = socket.set_reuseaddr(true);
-    let _ = socket.bind(address);
-
-    results.push(check_health(&checker, address));
-    results
+/// Checks a node that is alive but not ready, both by its state and by its answers.
+pub(super) fn probe_joining() -> Health {
+    let server = start_server(Some(SUCCESS), Some(Answer::Status(503)));
+    check_health(&new_checker(PATIENT_INTERVAL), server.address, NodeState::Joining)
 }
 
 /// Checks a port that is bound, but refuses connections because nothing listens.
@@ -111,16 +78,5 @@ pub(super) fn probe_closed_port() -> Health {
     socket.bind(any_port).expect("a loopback has free ports");
 
     let address = socket.local_addr().expect("the socket is bound");
-    check_health(&new_checker(PATIENT_INTERVAL), address)
-}
-
-/// Returns whether `last_check` lies between the beginning and the end of a check.
-pub(super) fn is_last_check_current() -> bool {
-    let server = start_server(Some(SUCCESS), Some(SUCCESS));
-
-    let before = Instant::now();
-    let probes = check_node(&new_checker(PATIENT_INTERVAL), server.address);
-    let after = Instant::now();
-
-    before <= probes.last_check && probes.last_check <= after
+    check_health(&new_checker(PATIENT_INTERVAL), address, NodeState::Unreachable)
 }

@@ -15,10 +15,6 @@ use ex15_protocol::Answer;
 const READ_TIMEOUT: Duration = Duration::from_secs(20);
 const MAX_REQUEST_BYTES: u64 = 8192;
 
-/// The length of the first part of [`Answer::Split200`], which ends within the status code.
-const FIRST_PART_BYTES: usize = 10;
-const PAUSE_BETWEEN_PARTS: Duration = Duration::from_millis(30);
-
 /// The answer for each path. `None` leaves the connection open without an answer.
 type Answers = HashMap<String, Option<Answer>>;
 
@@ -145,29 +141,16 @@ fn requested_path(request_line: &str) -> &str {
 
 /// Writes `answer`. Errors are ignored, because a probe may hang up at any time.
 fn write_answer(mut stream: &TcpStream, answer: Answer) {
-    let bytes = answer_bytes(answer);
-
-    if answer == Answer::Split200 {
-        let (first_part, second_part) = bytes.split_at(FIRST_PART_BYTES);
-        let _ = stream.write_all(first_part);
-        thread::sleep(PAUSE_BETWEEN_PARTS);
-        let _ = stream.write_all(second_part);
-    } else {
-        let _ = stream.write_all(&bytes);
-    }
+    let _ = stream.write_all(&answer_bytes(answer));
 }
 
 fn answer_bytes(answer: Answer) -> Vec<u8> {
     match answer {
         Answer::Status(status) => {
-            format!("HTTP/1.1 {status} Status\r\nContent-Length: 0\r\nConnection: close\r\n\r\n").into_bytes()
+            let reason = if status == 200 { "OK" } else { "Status" };
+            format!("HTTP/1.1 {status} {reason}\r\nContent-Length: 0\r\nConnection: close\r\n\r\n").into_bytes()
         }
         Answer::NotHttp => b"200 is what I would like to say\r\n\r\n".to_vec(),
         Answer::Closes => Vec::new(),
-        Answer::Split200 => b"HTTP/1.0 200 OK\r\nContent-Length: 0\r\n\r\n".to_vec(),
-        Answer::Binary200 => b"HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n\xff\xfe".to_vec(),
-        Answer::Error503Mentioning200 => b"HTTP/1.1 503 Not 200 OK\r\n\r\nHTTP/1.1 200 OK\r\n".to_vec(),
-        Answer::RedirectToReady => b"HTTP/1.1 302 Found\r\nLocation: /ready\r\n\r\n".to_vec(),
-        Answer::Rtsp200 => b"RTSP/1.0 200 OK\r\n\r\n".to_vec(),
     }
 }

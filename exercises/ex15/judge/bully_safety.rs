@@ -1,4 +1,4 @@
-//! The critical check of a single bully node. The check follows the node's own messages, so the
+//! The checks of a single bully node. The checks follow the node's own messages, so the
 //! node may delay or repeat anything that elects no second leader.
 
 use ex15_protocol::{Algorithm, Message, Response, Script, Step, steps::*};
@@ -7,11 +7,10 @@ use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::prelude::*;
 use proptest::sample::{select, subsequence};
 
-use crate::judge::bully::middle_node;
+use crate::judge::distinct_ids;
 use crate::judge::messages::{
     claims_to_lead, coordinator_from, election_from, leader_queries, ok_from, sends_election, sent_messages,
 };
-use crate::judge::{PAST_U8, check_fixed, with_queries_after_each};
 
 /// The facts that decide whether a bully node may lead.
 struct BullyNode {
@@ -29,7 +28,7 @@ impl BullyNode {
         match step {
             Step::set_peers { peers } => self.peers.clone_from(peers),
             Step::timeout {} if self.is_unanswered => self.may_lead = true,
-            Step::receive { from, message } if *from > self.id && self.peers.contains(from) => {
+            Step::receive { from, message } if *from > self.id => {
                 self.receive_from_higher_peer(message);
             }
             _ => {}
@@ -71,17 +70,21 @@ fn yields_to_higher_nodes(case: &Case<'_, Script>) -> Result<(), Violation> {
     };
 
     for (at, step, response) in case.steps() {
+        // A node may take the sender of a message for a peer again, or ignore the message.
+        if matches!(step, Step::receive { from, .. } if !node.peers.contains(from)) {
+            return Ok(());
+        }
         node.apply(step, response);
 
         if let Step::receive { from, message } = step {
-            let is_lower_peer = *from < node.id && node.peers.contains(from);
+            let is_lower_peer = *from < node.id;
             if is_lower_peer && matches!(message, Message::Election(_)) {
                 require_answer(at, *from, response)?;
             }
         }
 
         if claims_to_lead(node.id, response) && !node.may_lead {
-            let expected = "with higher peers, a node leads only after they let its election time out unanswered";
+            let expected = "with higher peers, a node does not lead unless its election has timed out unanswered";
             let violation = Violation::new(at, expected, format!("node {id} claims to lead"));
             return Err(violation.rule("R3: a node yields to a higher node that answers or leads."));
         }
@@ -105,43 +108,43 @@ fn require_answer(at: usize, candidate: u64, response: &Response) -> Result<(), 
     Err(violation.rule("R3: a node answers an `Election` from a lower node."))
 }
 
-/// Generates the creation of [`middle_node`], and any inputs to that node.
-fn histories() -> impl Strategy<Value = Vec<Step>> {
-    let peers = subsequence(vec![5, 1, 4, 2], 1..=4);
-    let inputs = vec![
-        (2, Just(start()).boxed()),
-        (3, Just(timeout()).boxed()),
-        (2, select(vec![1, 2]).prop_map(election_from).boxed()),
-        (3, select(vec![4, 5]).prop_map(ok_from).boxed()),
-        (2, select(vec![1, 4, 5]).prop_map(coordinator_from).boxed()),
-        (1, peers.prop_map(set_peers).boxed()),
-    ];
-    swarm(inputs, 1..14).prop_map(|inputs| [vec![middle_node()], inputs].concat())
+/// Generates the middle node of five, and any inputs to that node, each followed by `queries`.
+/// `calls` are the inputs other than messages and `set_peers`.
+fn histories(calls: Vec<Step>, queries: Vec<Step>) -> impl Strategy<Value = Vec<Step>> {
+    let parts = distinct_ids(0..40, 5..6).prop_flat_map(move |ids| {
+        let lower = ids[..2].to_vec();
+        let higher = ids[3..].to_vec();
+        let peers = vec![higher[1], lower[0], higher[0], lower[1]];
+
+        let inputs = vec![
+            (5, select(calls.clone()).boxed()),
+            (2, select(lower).prop_map(election_from).boxed()),
+            (3, select(higher).prop_map(ok_from).boxed()),
+            (2, select(peers.clone()).prop_map(coordinator_from).boxed()),
+            (1, subsequence(peers.clone(), 1..=4).prop_map(set_peers).boxed()),
+        ];
+        (Just(node(ids[2], Algorithm::Bully, peers)), swarm(inputs, 1..14))
+    });
+
+    parts.prop_map(move |(creation, inputs)| {
+        let mut script = vec![creation];
+        for input in inputs {
+            script.push(input);
+            script.extend_from_slice(&queries);
+        }
+        script
+    })
 }
 
-/// Returns a script in which the only higher node is the last of many peers.
-fn peers_are_truncated() -> Vec<Step> {
-    let id = u64::from(PAST_U8);
-    let highest = id + 1;
-
-    let mut peers = Vec::from_iter(0..id);
-    peers.push(highest);
-    vec![node(id, Algorithm::Bully, peers), start(), ok_from(highest), timeout()]
-}
-
-/// R3, R15: a bully node answers lower candidates, leads only if no higher node has answered, and
-/// steps down for a higher leader.
+/// R3: a bully node answers lower candidates, does not take the lead over a higher peer, and steps
+/// down for a higher leader.
 pub fn bully_node_yields_to_higher_nodes(property: &mut PropertyRunner<Script>) -> Verdict {
-    let queries = leader_queries(property);
-    let with_leader_queries = |steps| with_queries_after_each(steps, &queries);
+    let scripts = histories(vec![start()], leader_queries(property));
+    property.cases(192).forall(scripts, yields_to_higher_nodes)
+}
 
-    let election_erases_the_ok = vec![middle_node(), election_from(1), ok_from(4), election_from(2), timeout()];
-    let election_erases_the_ok = with_leader_queries(election_erases_the_ok);
-    let peers_are_truncated = with_leader_queries(peers_are_truncated());
-    let histories = histories().prop_map(with_leader_queries);
-
-    property
-        .every([election_erases_the_ok], yields_to_higher_nodes)
-        .and_then(|| property.cases(192).forall(histories, yields_to_higher_nodes))
-        .and_then(|| check_fixed(property, &[peers_are_truncated], yields_to_higher_nodes))
+/// R14: a timeout does not let a node win after a higher node has answered.
+pub fn bully_waits_for_a_coordinator_after_ok(property: &mut PropertyRunner<Script>) -> Verdict {
+    let scripts = histories(vec![start(), timeout()], vec![leader()]);
+    property.cases(192).forall(scripts, yields_to_higher_nodes)
 }

@@ -6,22 +6,21 @@ use proptest::sample::{select, subsequence};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::distinct_ids;
-use crate::judge::elections::elections;
+use crate::judge::elections::{Election, elections};
+use crate::judge::progress::elects_a_leader;
 
 /// The kind of faults between two elections.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Faults {
+enum Faults {
     None,
     /// Crashes and restarts, of which all nodes learn through `set_peers`.
     Announced,
     /// Crashes that only timeouts reveal.
     Silent,
-    /// Both kinds of crash, and restarts.
-    Mixed,
 }
 
 /// The ID of a node that is absent at first, and higher than all other nodes.
-const LATECOMER: u64 = 9;
+const LATECOMER: u64 = 40;
 
 /// Generates one or two faults of this kind in a cluster of the nodes `ids`.
 fn faults(kind: Faults, ids: Vec<u64>) -> BoxedStrategy<Vec<Step>> {
@@ -33,7 +32,6 @@ fn faults(kind: Faults, ids: Vec<u64>) -> BoxedStrategy<Vec<Step>> {
         Faults::None => return Just(Vec::new()).boxed(),
         Faults::Announced => prop_oneof![2 => announced_crash, 1 => restart].boxed(),
         Faults::Silent => silent_crash.boxed(),
-        Faults::Mixed => prop_oneof![announced_crash, silent_crash, restart].boxed(),
     };
     vec(fault, 1..=2).boxed()
 }
@@ -53,8 +51,8 @@ fn election_after_faults(kind: Faults, ids: Vec<u64>) -> impl Strategy<Value = V
 }
 
 /// Generates a cluster and several elections, with faults of this `kind` in between.
-pub fn successive_elections(algorithm: Algorithm, kind: Faults) -> impl Strategy<Value = Vec<Step>> {
-    let parts = distinct_ids(1..LATECOMER, 2..7).prop_flat_map(move |ids| {
+fn successive_elections(algorithm: Algorithm, kind: Faults) -> impl Strategy<Value = Vec<Step>> {
+    let parts = distinct_ids(0..LATECOMER, 2..7).prop_flat_map(move |ids| {
         let first_starter = select(ids.clone());
         let later_elections = vec(election_after_faults(kind, ids.clone()), 1..4);
         (Just(ids), first_starter, any::<u16>(), later_elections)
@@ -67,16 +65,14 @@ pub fn successive_elections(algorithm: Algorithm, kind: Faults) -> impl Strategy
     })
 }
 
-/// The property that all nodes recognise the highest running node, that no other node becomes
-/// leader meanwhile, and that the messages stop.
-pub fn elects_the_highest(case: &Case<'_, Script>) -> Result<(), Violation> {
+/// The property that all nodes recognise the highest running node, and that no other node
+/// becomes leader meanwhile.
+fn elects_the_highest(case: &Case<'_, Script>) -> Result<(), Violation> {
     for election in elections(case) {
         let Some(&highest) = election.live.last() else { continue };
         if election.starters.is_empty() {
             continue;
         }
-
-        election.require_quiet()?;
 
         for &winner in &election.outcome.winners {
             if winner != highest {
@@ -96,23 +92,64 @@ pub fn elects_the_highest(case: &Case<'_, Script>) -> Result<(), Violation> {
     Ok(())
 }
 
-/// Checks that successive elections, with these `faults` in between, elect the highest node.
-pub fn check_elections(property: &mut PropertyRunner<Script>, algorithm: Algorithm, faults: Faults) -> Verdict {
-    let scripts = successive_elections(algorithm, faults);
-    property.cases(80).forall(scripts, elects_the_highest)
+/// Generates elections in which all nodes know their live peers.
+fn informed_elections(algorithm: Algorithm) -> impl Strategy<Value = Vec<Step>> {
+    prop_oneof![
+        successive_elections(algorithm, Faults::None),
+        successive_elections(algorithm, Faults::Announced)
+    ]
 }
 
-/// R4: a bully election chooses the highest node, however many nodes start it.
+/// R3: a bully election chooses the highest live node, however many nodes start it, also after
+/// `set_peers` has announced crashes and restarts.
 pub fn bully_elects_the_highest_node(property: &mut PropertyRunner<Script>) -> Verdict {
-    check_elections(property, Algorithm::Bully, Faults::None)
+    property
+        .cases(160)
+        .forall(informed_elections(Algorithm::Bully), elects_the_highest)
 }
 
-/// R4: a bully election chooses the highest live node after announced crashes and restarts.
-pub fn bully_elects_a_new_leader_after_a_known_crash(property: &mut PropertyRunner<Script>) -> Verdict {
-    check_elections(property, Algorithm::Bully, Faults::Announced)
+/// The property that an election has one winner, whom all running nodes then follow.
+fn agrees_on_one_leader(case: &Case<'_, Script>) -> Result<(), Violation> {
+    for election in elections(case) {
+        if election.starters.is_empty() {
+            continue;
+        }
+        election.require_at_most_one_winner()?;
+
+        let leaders = &election.outcome.leaders;
+        let Some(&(winner, _)) = leaders.iter().find(|(id, leader)| *leader == Some(*id)) else {
+            return Err(Violation::new(
+                election.at,
+                "a running node leads",
+                format!("leader() by node: {leaders:?}"),
+            ));
+        };
+        election.require_leader_everywhere(Some(winner))?;
+    }
+    Ok(())
 }
 
-/// R4: after unannounced crashes, the highest live node is leader once the timeouts have elapsed.
+/// R4: a ring election ends with one leader that all running nodes follow, however many tokens
+/// circulate, also after `set_peers` has announced crashes and restarts.
+pub fn ring_agrees_on_one_leader(property: &mut PropertyRunner<Script>) -> Verdict {
+    property
+        .cases(160)
+        .forall(informed_elections(Algorithm::Ring), agrees_on_one_leader)
+}
+
+/// R4, R3: the messages of a ring or bully election come to an end.
+pub fn election_stops_sending(property: &mut PropertyRunner<Script>) -> Verdict {
+    let scripts = select(vec![Algorithm::Ring, Algorithm::Bully]).prop_flat_map(informed_elections);
+    let verdict = property.cases(160).forall(scripts, |case| {
+        elections(case).iter().try_for_each(Election::require_quiet)
+    });
+    property.require_progress(verdict, elects_a_leader())
+}
+
+/// R14: after unannounced crashes, the highest live node is leader once the timeouts have elapsed.
 pub fn bully_elects_a_new_leader_after_a_silent_crash(property: &mut PropertyRunner<Script>) -> Verdict {
-    check_elections(property, Algorithm::Bully, Faults::Silent)
+    property.cases(80).forall(
+        successive_elections(Algorithm::Bully, Faults::Silent),
+        elects_the_highest,
+    )
 }

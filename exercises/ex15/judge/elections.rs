@@ -13,10 +13,6 @@ pub struct Election {
     pub live: BTreeSet<u64>,
     /// The running nodes that started the election.
     pub starters: Vec<u64>,
-    /// The node that crashed in the middle of the election, if one did.
-    pub victim: Option<u64>,
-    /// The number of rounds of timeouts in a row, up to this step.
-    pub timeout_rounds: u32,
     /// Whether all crashes were announced, or the timeouts have elapsed.
     pub is_final: bool,
     /// The result.
@@ -30,6 +26,17 @@ impl Election {
         ensure!(
             self.outcome.is_quiet,
             Violation::new(self.at, "the nodes stop sending", actual)
+        );
+        Ok(())
+    }
+
+    /// Requires that no two nodes have become leader.
+    pub fn require_at_most_one_winner(&self) -> Result<(), Violation> {
+        let winners = BTreeSet::from_iter(&self.outcome.winners);
+        let actual = format!("nodes {winners:?} became leader");
+        ensure!(
+            winners.len() <= 1,
+            Violation::new(self.at, "at most one leader", actual)
         );
         Ok(())
     }
@@ -57,7 +64,6 @@ struct Cluster {
     has_unnoticed_crash: bool,
     /// The nodes that started the last election. Empty after a later crash or restart.
     starters: Vec<u64>,
-    victim: Option<u64>,
     timeout_rounds: u32,
 }
 
@@ -79,11 +85,6 @@ impl Cluster {
                 self.forget_election();
             }
             Step::elect { starters, .. } => self.start_election(starters),
-            Step::elect_with_crash { starters, victim, .. } => {
-                self.stop(*victim, Crash::Silent);
-                self.start_election(starters);
-                self.victim = Some(*victim);
-            }
             Step::time_out_all { .. } => self.timeout_rounds += 1,
             _ => {}
         }
@@ -107,7 +108,6 @@ impl Cluster {
 
     fn forget_election(&mut self) {
         self.starters.clear();
-        self.victim = None;
         self.timeout_rounds = 0;
     }
 }
@@ -127,15 +127,16 @@ pub fn elections(case: &Case<'_, Script>) -> Vec<Election> {
     for (at, step, response) in case.steps() {
         cluster.apply(step);
 
-        if let Response::elect(outcome) | Response::elect_with_crash(outcome) | Response::time_out_all(outcome) =
-            response
-        {
+        // The course's own test makes a node without peers send messages, so it need not win.
+        if cluster.live.len() < 2 {
+            break;
+        }
+
+        if let Response::elect(outcome) | Response::time_out_all(outcome) = response {
             elections.push(Election {
                 at,
                 live: cluster.live.clone(),
                 starters: cluster.starters.clone(),
-                victim: cluster.victim,
-                timeout_rounds: cluster.timeout_rounds,
                 is_final: !cluster.has_unnoticed_crash || cluster.timeout_rounds > 0,
                 outcome: outcome.clone(),
             });

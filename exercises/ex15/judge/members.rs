@@ -1,124 +1,195 @@
-//! The manager's list of members after heartbeats, `join` and `leave`.
+//! The members of a `ClusterManager`. Only nodes that have sent heartbeats are judged, and only
+//! just after a heartbeat or after a long silence, where all formulas for phi agree.
+
+use std::collections::BTreeMap;
 
 use ex15_protocol::{Response, Script, State, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, ensure, shrink};
-use proptest::{collection::vec, prelude::*};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
+use proptest::{collection::vec, prelude::*, sample::subsequence};
 
-use crate::judge::LOCAL;
-use crate::judge::histories::{bully_manager, other_members};
-use crate::judge::model::{Call, determined_calls};
-use crate::judge::notifications::require_local_node_listed_while_joined;
+use crate::judge::{LONG_SILENCE, SILENT_INTERVALS, check_fixed, distinct_ids};
 
-/// The property that `members`, `check_members` and `join` agree with the model.
-pub fn reports_the_expected_states(case: &Case<'_, Script>) -> Result<(), Violation> {
-    for call in determined_calls(case) {
-        match call.response {
-            Response::check(suspects) | Response::check_now(suspects) => {
-                let expected = call.model.suspects();
-                ensure!(*suspects == expected, call.violation(format!("{expected:?}")));
+/// The time between two rounds of `beat_regularly`.
+const INTERVAL_MS: u32 = 1000;
+/// A silence that is short even if all members share one detector, as in the course text.
+const SHORT_SILENCE_MS: u32 = 100;
+/// Enough heartbeats for a detector that waits for some samples.
+const BEATS: u8 = 14;
+
+/// The heartbeats of one node.
+#[derive(Default)]
+struct Sender {
+    beats: u32,
+    silence_ms: u32,
+}
+
+/// The heartbeats that a script has delivered.
+#[derive(Default)]
+struct Heartbeats {
+    senders: BTreeMap<u64, Sender>,
+    /// The longest interval between two heartbeats of any one node.
+    longest_interval_ms: u32,
+}
+
+impl Heartbeats {
+    fn apply(&mut self, step: &Step) {
+        match step {
+            Step::pass { millis } => self.pass(*millis),
+            Step::beat_regularly { ids, times } => {
+                for _ in 0..*times {
+                    self.pass(INTERVAL_MS);
+                    ids.iter().for_each(|id| self.beat(*id));
+                }
             }
-            Response::members(members) => {
-                require_states_of_others(&call, members)?;
-                require_state_of_local_node(&call, members)?;
-            }
-            Response::join(false) => return Err(call.violation("true, because the seed accepts connections")),
             _ => {}
         }
     }
-    Ok(())
-}
 
-/// Requires that `members`, apart from the local node, are the members of the model.
-fn require_states_of_others(call: &Call<'_>, members: &[(u64, State)]) -> Result<(), Violation> {
-    let local_id = call.model.local_id;
-    let mut others = members.to_vec();
-    others.retain(|(id, _)| *id != local_id);
+    fn pass(&mut self, time_ms: u32) {
+        for sender in self.senders.values_mut() {
+            sender.silence_ms += time_ms;
+        }
+    }
 
-    let states = call.model.other_states();
-    let expected = format!("the members besides {local_id} are {states:?}");
-    ensure!(others == states, call.violation(expected));
-    Ok(())
-}
+    fn beat(&mut self, id: u64) {
+        let sender = self.senders.entry(id).or_default();
+        self.longest_interval_ms = self.longest_interval_ms.max(sender.silence_ms);
+        sender.beats += 1;
+        sender.silence_ms = 0;
+    }
 
-/// Requires that `members` shows the local node as `Healthy` after `join`, and as `Left` or not at
-/// all after `leave`.
-fn require_state_of_local_node(call: &Call<'_>, members: &[(u64, State)]) -> Result<(), Violation> {
-    let local_id = call.model.local_id;
-    let mut local_entries = members.to_vec();
-    local_entries.retain(|(id, _)| *id == local_id);
-
-    let is_healthy = local_entries == [(local_id, State::Healthy)];
-    let is_gone = local_entries.is_empty() || local_entries == [(local_id, State::Left)];
-
-    match call.model.has_joined {
-        Some(true) if !is_healthy => Err(call.violation(format!("{local_id} has joined, and is Healthy"))),
-        Some(false) if !is_gone => Err(call.violation(format!("{local_id} has left: it is Left, or no member"))),
-        _ => Ok(()),
+    fn is_silent(&self, sender: &Sender) -> bool {
+        sender.beats >= BEATS.into() && sender.silence_ms / SILENT_INTERVALS >= self.longest_interval_ms
     }
 }
 
-/// The property that each member has its expected state, and the time of its latest heartbeat.
-fn records_each_heartbeat(case: &Case<'_, Script>) -> Result<(), Violation> {
-    for call in determined_calls(case) {
-        let (Step::last_heartbeat { id }, Response::last_heartbeat(reported_ms)) = (call.step, call.response) else {
+/// Returns whether a script starts by creating its manager. Shrinking may remove that step.
+fn creates_its_manager(case: &Case<'_, Script>) -> bool {
+    matches!(case.steps().next(), Some((_, Step::manager { .. }, _)))
+}
+
+/// The property that a check trusts the members that were just heard, and no silent member.
+fn trusts_only_live_members(case: &Case<'_, Script>) -> Result<(), Violation> {
+    if !creates_its_manager(case) {
+        return Ok(());
+    }
+
+    let mut heartbeats = Heartbeats::default();
+    // A manager may refuse to take back a member that it has removed.
+    let mut removed = Vec::new();
+    for (at, step, response) in case.steps() {
+        heartbeats.apply(step);
+        let Response::check(members) = response else { continue };
+
+        for (&id, sender) in &heartbeats.senders {
+            let is_trusted = members.contains(&(id, State::Trusted));
+            let violation = |expected| {
+                let expected = format!("node {id} is {expected} after {} ms of silence", sender.silence_ms);
+                Violation::new(at, expected, format!("{members:?}"))
+            };
+
+            if sender.silence_ms <= SHORT_SILENCE_MS && !removed.contains(&id) {
+                ensure!(is_trusted, violation("a trusted member"));
+            }
+            if heartbeats.is_silent(sender) {
+                ensure!(!is_trusted, violation("suspected or removed"));
+            }
+            if !is_trusted && !members.contains(&(id, State::Suspected)) {
+                removed.push(id);
+            }
+        }
+    }
+    Ok(())
+}
+
+/// Generates the ID of the local node, and the IDs of two to four other nodes.
+fn local_and_others() -> impl Strategy<Value = (u64, Vec<u64>)> {
+    distinct_ids(0..40, 3..6)
+        .prop_shuffle()
+        .prop_map(|ids| (ids[0], ids[1..].to_vec()))
+}
+
+/// Generates a period in which some of `nodes` send heartbeats, followed by one or two checks.
+fn periods(nodes: Vec<u64>) -> impl Strategy<Value = Vec<Step>> {
+    let senders = subsequence(nodes.clone(), 1..=nodes.len());
+    (senders, BEATS..120, 0..=SHORT_SILENCE_MS, 1..=2_usize).prop_map(|(senders, times, pause_ms, checks)| {
+        [
+            vec![beat_regularly(senders, times), pass(pause_ms)],
+            vec![check(); checks],
+        ]
+        .concat()
+    })
+}
+
+/// R6: a check suspects the members that have fallen silent, and trusts the members that send
+/// heartbeats, also after an earlier suspicion.
+pub fn check_members_suspects_only_silent_members(property: &mut PropertyRunner<Script>) -> Verdict {
+    let parts = local_and_others().prop_flat_map(|(local, others)| (Just(local), vec(periods(others), 2..5)));
+    let scripts = parts.prop_map(|(local, periods)| {
+        [
+            vec![manager(local)],
+            periods.concat(),
+            vec![pass(100 * LONG_SILENCE), check()],
+        ]
+        .concat()
+    });
+    property.cases(64).forall(scripts, trusts_only_live_members)
+}
+
+/// The property that each `detection_delay` is longer than the one before.
+fn delays_grow(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let mut earlier_ms = 0;
+    for (at, _, response) in case.steps() {
+        let Response::detection_delay(delay) = response else {
             continue;
         };
 
-        let expected_ms = call.model.others.get(id).map(|member| member.last_heartbeat_ms);
-        let expected = match expected_ms {
-            Some(millis) => format!("Some({millis}), in ms since the start"),
-            None => format!("None, because {id} sent no heartbeat"),
-        };
-        ensure!(reported_ms.map(u64::from) == expected_ms, call.violation(expected));
+        let delay_ms = delay.unwrap_or(u32::MAX);
+        let expected = "a later suspicion than with the lower threshold";
+        ensure!(
+            delay_ms > earlier_ms,
+            Violation::new(at, expected, format!("{delay:?}"))
+        );
+        earlier_ms = delay_ms;
     }
-    reports_the_expected_states(case)
+    Ok(())
 }
 
-/// R9, R15: a heartbeat makes its sender a `Healthy` member and sets its `last_heartbeat`.
-pub fn heartbeat_adds_a_healthy_member(property: &mut PropertyRunner<Script>) -> Verdict {
-    let lower_id = 1..LOCAL;
-    let higher_id = LOCAL + 1..10;
-    let step = prop_oneof![
-        3 => higher_id.clone().prop_map(beat),
-        1 => lower_id.prop_map(beat),
-        2 => (1..5000_u32).prop_map(pass),
-        2 => higher_id.prop_map(last_heartbeat),
-        1 => Just(members()),
-    ];
-    let scripts = vec(step, 2..10).prop_map(|steps| [vec![bully_manager()], steps, vec![members()]].concat());
-
-    let only_first_heartbeat_counts = vec![bully_manager(), beat(6), pass(1000), beat(6), last_heartbeat(6)];
-
-    property
-        .cases(64)
-        .forall(scripts, records_each_heartbeat)
-        .and_then(|| property.every(shrink::by_steps([only_first_heartbeat_counts]), records_each_heartbeat))
+/// R6: a manager with a higher `phi_threshold` suspects a member later.
+pub fn check_members_uses_the_configured_phi_threshold(property: &mut PropertyRunner<Script>) -> Verdict {
+    check_fixed(property, &[vec![detection_delay(20), detection_delay(90)]], delays_grow)
 }
 
-/// The property that `members` and subscribers show the local node from `join` to `leave`.
-fn shows_the_local_node_while_joined(case: &Case<'_, Script>) -> Result<(), Violation> {
-    reports_the_expected_states(case)?;
+/// The property that a subscriber sees each node that was just heard.
+fn publishes_live_members(case: &Case<'_, Script>) -> Result<(), Violation> {
+    if !creates_its_manager(case) {
+        return Ok(());
+    }
 
-    for call in determined_calls(case) {
-        if let Response::read_receiver(notification) = call.response {
-            require_local_node_listed_while_joined(&call, notification)?;
+    let mut heartbeats = Heartbeats::default();
+    for (at, step, response) in case.steps() {
+        heartbeats.apply(step);
+        let Response::published(ids) = response else { continue };
+
+        for (id, sender) in &heartbeats.senders {
+            let is_missing = sender.silence_ms == 0 && !ids.contains(id);
+            ensure!(
+                !is_missing,
+                Violation::new(at, format!("a list with node {id}"), format!("{ids:?}"))
+            );
         }
     }
     Ok(())
 }
 
-/// R9, R15: the local node is `Healthy` after each `join`, and absent after each `leave`.
-pub fn join_adds_and_leave_removes_the_local_node(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = (other_members(0), 1..3_usize).prop_map(|(others, departures)| {
-        let mut script = vec![bully_manager()];
-        script.extend(others.into_iter().map(beat));
-
-        for _ in 0..departures {
-            script.extend([join(), members(), read_receiver(0)]);
-            script.extend([leave(), members(), read_receiver(0)]);
+/// R7: a subscriber sees each new member, even if nobody had subscribed when the member came.
+pub fn subscribers_see_each_change(property: &mut PropertyRunner<Script>) -> Verdict {
+    let scripts = local_and_others().prop_map(|(local, others)| {
+        let mut script = vec![manager(local)];
+        for count in 1..=others.len() {
+            script.extend([beat_regularly(others[..count].to_vec(), BEATS), check(), published()]);
         }
-        script.extend([join(), members(), read_receiver(0)]);
         script
     });
-    property.cases(24).forall(scripts, shows_the_local_node_while_joined)
+    property.cases(16).forall(scripts, publishes_live_members)
 }

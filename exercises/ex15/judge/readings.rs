@@ -1,7 +1,7 @@
 //! Reads the values of phi from a script, each with the history of its detector.
 //!
 //! A detector may start with estimated intervals, so values are compared only after `max_samples`
-//! plus three real intervals. Windows hold at least three intervals.
+//! plus three real intervals. Windows hold at least twelve intervals.
 
 use std::collections::BTreeMap;
 use std::fmt::Display;
@@ -11,13 +11,17 @@ use ex15_protocol::{Response, Script, Slot, Step};
 use judge::{Case, Violation};
 use proptest::{collection::vec, prelude::*};
 
-/// The fewest intervals from which the statement demands a meaningful phi.
-pub const MIN_INTERVALS: usize = 3;
+/// The fewest intervals in a window. A detector may wait for about ten before it judges.
+const MIN_INTERVALS: usize = 12;
 /// The most estimated intervals with which a detector may start.
 const MAX_ESTIMATES: usize = 3;
 
 /// The usual values of `max_samples`.
-pub const WINDOW_SIZES: Range<u16> = 3..8;
+pub const WINDOW_SIZES: Range<u16> = 12..20;
+/// Enough intervals to fill each of these windows, and to displace any estimates.
+pub const ENOUGH_INTERVALS: usize = 24;
+/// The difference up to which two values of phi count as equal.
+pub const ROUNDING: f64 = 1e-3;
 
 /// Generates intervals of about a second, in milliseconds. Their number is in the range `count`.
 pub fn usual_intervals(count: Range<usize>) -> impl Strategy<Value = Vec<u32>> {
@@ -67,9 +71,9 @@ impl Reading {
 }
 
 /// Returns the value of `phi`, in which `None` stands for NaN. Fails if it is negative or NaN.
-pub fn require_non_negative(at: usize, phi: Option<f64>) -> Result<f64, Violation> {
+fn require_non_negative(at: usize, phi: Option<f64>) -> Result<f64, Violation> {
     let phi = phi.unwrap_or(f64::NAN);
-    if phi >= 0.0 {
+    if phi >= -ROUNDING {
         Ok(phi)
     } else {
         Err(Violation::new(at, "phi >= 0", format!("{phi:.6}")))

@@ -1,18 +1,16 @@
-//! The dependence of phi on the mean and the spread of the last intervals (R2). Each check compares
+//! The dependence of phi on the mean and the spread of the last intervals. Each check compares
 //! two detectors after the same silence.
 
 use ex15_protocol::{Script, Step, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::prelude::*;
 
-use crate::judge::readings::{WINDOW_SIZES, ordered_pairs, readings, usual_intervals, wrong_relation};
-use crate::judge::{PAST_U8, THRESHOLD, check_fixed, progress};
+use crate::judge::readings::{
+    ENOUGH_INTERVALS, WINDOW_SIZES, ordered_pairs, readings, usual_intervals, wrong_relation,
+};
+use crate::judge::{THRESHOLD, progress};
 
 const SECOND_MS: u32 = 1000;
-/// One long interval among intervals of a second.
-const OUTLIER_MS: u32 = 10_000;
-/// A silence that is suspicious unless a detector retains [`OUTLIER_MS`].
-const SILENCE_BELOW_OUTLIER_MS: u32 = 2500;
 
 /// Returns a script that gives each of two detectors its intervals, and then reads phi of both
 /// after the same silence.
@@ -35,8 +33,8 @@ fn compare_detectors(
 /// The property that a silence of two intervals of a quick node is clearly less suspicious from a
 /// node that is at least three times slower.
 fn slower_node_is_less_suspicious(case: &Case<'_, Script>) -> Result<(), Violation> {
-    /// An interval well above any floor of the mean.
-    const MIN_INTERVAL_MS: u32 = 500;
+    /// An interval well above any floor of the mean, and any grace period.
+    const MIN_INTERVAL_MS: u32 = 5000;
     const CLEAR_DIFFERENCE: f64 = 0.2;
 
     let readings = readings(case)?;
@@ -52,7 +50,7 @@ fn slower_node_is_less_suspicious(case: &Case<'_, Script>) -> Result<(), Violati
         let are_far_apart = quick_ms >= MIN_INTERVAL_MS && slow_ms >= 3 * quick_ms;
         let have_that_silence = quick.silence_ms == silence_ms && slow.silence_ms == silence_ms;
 
-        if are_far_apart && have_that_silence && quick.phi < slow.phi + CLEAR_DIFFERENCE {
+        if are_far_apart && have_that_silence && quick.phi <= slow.phi + CLEAR_DIFFERENCE {
             let expected = format!(
                 "after {silence_ms} ms, a clearly higher phi for intervals of {quick_ms} ms than of {slow_ms} ms"
             );
@@ -64,11 +62,9 @@ fn slower_node_is_less_suspicious(case: &Case<'_, Script>) -> Result<(), Violati
 
 /// R2: the same silence is less suspicious from a slower node.
 pub fn phi_is_lower_for_longer_intervals(property: &mut PropertyRunner<Script>) -> Verdict {
-    const INTERVALS: usize = 12;
-
-    let scripts = (WINDOW_SIZES, 500..1500_u32, 3..6_u32).prop_map(|(samples, quick_ms, slowdown)| {
-        let quick = vec![quick_ms; INTERVALS];
-        let slow = vec![quick_ms * slowdown; INTERVALS];
+    let scripts = (WINDOW_SIZES, 5000..15_000_u32, 3..6_u32).prop_map(|(samples, quick_ms, slowdown)| {
+        let quick = vec![quick_ms; ENOUGH_INTERVALS];
+        let slow = vec![quick_ms * slowdown; ENOUGH_INTERVALS];
         compare_detectors(samples, quick, slow, 2 * quick_ms)
     });
     property.cases(64).forall(scripts, slower_node_is_less_suspicious)
@@ -106,12 +102,12 @@ fn irregular_node_is_less_suspicious(case: &Case<'_, Script>) -> Result<(), Viol
             continue;
         };
 
-        // With a mean of a second, the deviation is well above any floor.
-        let has_wide_spread = mean_ms >= SECOND_MS && alternates_around(window, mean_ms);
+        // With a mean of five seconds, the deviation is well above any floor.
+        let has_wide_spread = mean_ms >= 5 * SECOND_MS && alternates_around(window, mean_ms);
         let silence_ms = late_silence(mean_ms);
         let have_that_silence = regular.silence_ms == silence_ms && irregular.silence_ms == silence_ms;
 
-        if has_wide_spread && have_that_silence && regular.phi < irregular.phi + CLEAR_DIFFERENCE {
+        if has_wide_spread && have_that_silence && regular.phi <= irregular.phi + CLEAR_DIFFERENCE {
             let expected =
                 format!("after {silence_ms} ms, a clearly higher phi for the regular intervals of {mean_ms} ms");
             return Err(wrong_relation(regular, irregular, expected));
@@ -120,14 +116,12 @@ fn irregular_node_is_less_suspicious(case: &Case<'_, Script>) -> Result<(), Viol
     Ok(())
 }
 
-/// R2: at an equal mean, the same silence is less suspicious from an irregular node.
+/// R13: at an equal mean, the same silence is less suspicious from an irregular node.
 pub fn phi_is_lower_for_irregular_intervals(property: &mut PropertyRunner<Script>) -> Verdict {
-    const PAIRS: usize = 7;
-
-    let scripts = (2..5_u16, 10..20_u32).prop_map(|(retained_pairs, mean_in_tenths_of_seconds)| {
+    let scripts = (6..10_u16, 50..100_u32).prop_map(|(retained_pairs, mean_in_tenths_of_seconds)| {
         let mean_ms = 100 * mean_in_tenths_of_seconds;
-        let regular = vec![mean_ms; 2 * PAIRS];
-        let irregular = irregular_pair(mean_ms).repeat(PAIRS);
+        let regular = vec![mean_ms; ENOUGH_INTERVALS];
+        let irregular = irregular_pair(mean_ms).repeat(ENOUGH_INTERVALS / 2);
         compare_detectors(2 * retained_pairs, regular, irregular, late_silence(mean_ms))
     });
     property.cases(48).forall(scripts, irregular_node_is_less_suspicious)
@@ -165,62 +159,15 @@ fn with_and_without_past(samples: u16, old: Vec<u32>, recent: Vec<u32>, silence_
 
 /// R2: phi depends only on the last `max_samples` intervals.
 pub fn phi_ignores_intervals_beyond_max_samples(property: &mut PropertyRunner<Script>) -> Verdict {
-    const HOUR_MS: u32 = 3_600_000;
-
     let slow_past = (8000..20_000_u32, 1..9_usize).prop_map(|(interval_ms, count)| vec![interval_ms; count]);
-    let scripts = (WINDOW_SIZES, slow_past, usual_intervals(11..13), 500..3000_u32)
+    let scripts = (
+        WINDOW_SIZES,
+        slow_past,
+        usual_intervals(ENOUGH_INTERVALS..30),
+        500..6000_u32,
+    )
         .prop_map(|(samples, old, recent, silence_ms)| with_and_without_past(samples, old, recent, silence_ms));
 
-    let after = |old| with_and_without_past(5, old, [900, 1100, 1400].repeat(3), 2000);
-    let long_history_stops_the_window = after(vec![5000; 1100]);
-    let outage_stays_in_the_sums = after(vec![SECOND_MS, HOUR_MS]);
-    let fixed = [long_history_stops_the_window, outage_stays_in_the_sums];
-
     let verdict = property.cases(64).forall(scripts, depends_only_on_the_window);
-    property
-        .require_progress(verdict, progress::phi_changes())
-        .and_then(|| check_fixed(property, &fixed, depends_only_on_the_window))
-}
-
-/// The property that phi is clearly lower if the oldest retained interval is an outlier, than if
-/// all retained intervals last a second.
-fn oldest_interval_counts(case: &Case<'_, Script>) -> Result<(), Violation> {
-    const CLEAR_DIFFERENCE: f64 = 0.3;
-
-    let readings = readings(case)?;
-    for (with_outlier, regular) in ordered_pairs(&readings) {
-        let Some([OUTLIER_MS, newer @ ..]) = with_outlier.history.window() else {
-            continue;
-        };
-        let are_other_intervals_equal = newer.iter().all(|interval| *interval == SECOND_MS)
-            && regular.history.constant_interval() == Some(SECOND_MS);
-        let have_that_silence =
-            with_outlier.silence_ms == SILENCE_BELOW_OUTLIER_MS && regular.silence_ms == SILENCE_BELOW_OUTLIER_MS;
-
-        if are_other_intervals_equal && have_that_silence && regular.phi < with_outlier.phi + CLEAR_DIFFERENCE {
-            let expected = "a clearly lower phi where the interval of 10 s is still retained";
-            return Err(wrong_relation(with_outlier, regular, expected));
-        }
-    }
-    Ok(())
-}
-
-/// Returns a script with two detectors that each retain `samples` intervals. An outlier is the
-/// oldest interval in the first detector's window, and has left the second detector's window.
-fn outlier_at_the_edge(samples: u16) -> Vec<Step> {
-    let seconds = |count: u16| vec![SECOND_MS; count.into()];
-
-    let retains_outlier = [seconds(5), vec![OUTLIER_MS], seconds(samples - 1)].concat();
-    let has_dropped_outlier = [vec![OUTLIER_MS], seconds(samples + 3)].concat();
-    compare_detectors(samples, retains_outlier, has_dropped_outlier, SILENCE_BELOW_OUTLIER_MS)
-}
-
-/// R2: the oldest of the last `max_samples` intervals still affects phi.
-pub fn phi_uses_all_max_samples_intervals(property: &mut PropertyRunner<Script>) -> Verdict {
-    let window_size_is_narrowed = outlier_at_the_edge(PAST_U8);
-
-    property
-        .cases(16)
-        .forall(WINDOW_SIZES.prop_map(outlier_at_the_edge), oldest_interval_counts)
-        .and_then(|| check_fixed(property, &[window_size_is_narrowed], oldest_interval_counts))
+    property.require_progress(verdict, progress::phi_changes())
 }

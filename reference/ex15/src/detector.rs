@@ -43,19 +43,13 @@ impl PhiAccrualDetector {
         self.heartbeat_at(Instant::now());
     }
 
-    /// Records a heartbeat at time `at`. Ignores it if it is older than the latest one.
+    /// Records a heartbeat at time `at`.
     pub fn heartbeat_at(&mut self, at: Instant) {
-        match self.last {
-            Some(last) if at < last => return,
-            Some(last) => {
-                self.intervals.push_back(at - last);
-                while self.intervals.len() > self.max_samples {
-                    self.intervals.pop_front();
-                }
-            }
-            None => {}
+        let Some(last) = self.last.replace(at) else { return };
+        self.intervals.push_back(at.saturating_duration_since(last));
+        while self.intervals.len() > self.max_samples {
+            self.intervals.pop_front();
         }
-        self.last = Some(at);
     }
 
     /// Returns the suspicion level for the time between `last_heartbeat` and `now`.

@@ -66,7 +66,7 @@ impl PhiAccrualDetector {
         todo!("R1")
     }
 
-    /// Extension: records a heartbeat at a given instant.
+    /// Completion: records a heartbeat at a given instant.
     pub fn heartbeat_at(&mut self, at: Instant) {
         todo!("R1: {at:?}")
     }
@@ -131,27 +131,22 @@ pub struct LeaderElection {
 impl LeaderElection {
     /// Creates a node that knows no peer and no leader.
     pub fn new(local_id: NodeId, algorithm: LeaderElectionAlgorithm) -> Self {
-        todo!("R3, R5, R6: {local_id:?}, {algorithm:?}")
+        todo!("R3, R4, R5: {local_id:?}, {algorithm:?}")
     }
 
-    /// Extension: replaces the list of the cluster's other nodes.
+    /// Completion: replaces the list of the cluster's other nodes.
     pub fn set_peers(&mut self, peers: &[NodeId]) {
         todo!("R3: {peers:?}")
     }
 
     /// Starts an election and returns the messages to send.
     pub fn start_election(&mut self) -> Vec<(NodeId, ElectionMessage)> {
-        todo!("R3, R5, R6")
+        todo!("R3, R4, R5")
     }
 
     /// Handles a message and returns the messages to send.
     pub fn handle_message(&mut self, from: NodeId, msg: ElectionMessage) -> Option<Vec<(NodeId, ElectionMessage)>> {
-        todo!("R3, R5, R6: {from:?}, {msg:?}")
-    }
-
-    /// Extension: handles the response timeout and returns the messages to send.
-    pub fn on_timeout(&mut self) -> Vec<(NodeId, ElectionMessage)> {
-        todo!("R3, R6")
+        todo!("R3, R4, R5: {from:?}, {msg:?}")
     }
 
     /// Returns the current leader.
@@ -184,27 +179,27 @@ pub struct ShardManager {
 impl ShardManager {
     /// Creates shards without owners.
     pub fn new(num_shards: u32) -> Self {
-        todo!("R7: {num_shards}")
+        todo!("R9: {num_shards}")
     }
 
     /// Assigns the shards from scratch.
     pub fn assign(&self, nodes: &[NodeId]) {
-        todo!("R7: {nodes:?}")
+        todo!("R9: {nodes:?}")
     }
 
-    /// Rebalances by moving as few shards as possible, and returns the moves.
+    /// Spreads the shards over these nodes, and returns the moves.
     pub fn rebalance(&self, nodes: &[NodeId]) -> Vec<ShardMove> {
-        todo!("R8: {nodes:?}")
+        todo!("R10: {nodes:?}")
     }
 
     /// Returns the owner of a shard.
     pub fn get_owner(&self, shard: ShardId) -> Option<NodeId> {
-        todo!("R7: {shard:?}")
+        todo!("R9: {shard:?}")
     }
 
     /// Sets the coordinator.
     pub fn set_coordinator(&mut self, coordinator: NodeId) {
-        todo!("R7: {coordinator:?}")
+        todo!("R9: {coordinator:?}")
     }
 }
 
@@ -225,24 +220,24 @@ pub struct HealthChecker {
 }
 
 impl HealthChecker {
-    /// Creates a checker; a response that takes longer than `interval` counts as none.
+    /// Creates a checker that is meant to run every `interval`.
     pub fn new(interval: Duration) -> Self {
-        todo!("R14: {interval:?}")
+        todo!("R11: {interval:?}")
     }
 
     /// Sets the path of the liveness probe.
     pub fn with_liveness(self, endpoint: &str) -> Self {
-        todo!("R14: {endpoint}")
+        todo!("R11: {endpoint}")
     }
 
     /// Sets the path of the readiness probe.
     pub fn with_readiness(self, endpoint: &str) -> Self {
-        todo!("R14: {endpoint}")
+        todo!("R11: {endpoint}")
     }
 
     /// Runs both probes.
     pub async fn check(&self, node: &NodeInfo) -> HealthProbes {
-        todo!("R14: {node:?}")
+        todo!("R11: {node:?}")
     }
 }
 
@@ -261,7 +256,7 @@ pub struct ClusterConfig {
 
 impl Default for ClusterConfig {
     fn default() -> Self {
-        todo!("R9")
+        todo!("R7")
     }
 }
 
@@ -290,61 +285,70 @@ pub struct ClusterManager {
 impl ClusterManager {
     /// Creates a node that has not joined yet.
     pub fn new(local_id: NodeId, config: ClusterConfig) -> Self {
-        todo!("R9: {local_id:?}, {config:?}")
+        todo!("R7: {local_id:?}, {config:?}")
     }
 
     /// Joins the cluster.
     pub async fn join(&self, seed: &str) -> Result<(), ClusterError> {
-        todo!("R9: {seed}")
+        todo!("R7: {seed}")
     }
 
     /// Leaves the cluster.
     pub async fn leave(&self) -> Result<(), ClusterError> {
-        todo!("R9")
+        todo!("R7")
     }
 
     /// Records a heartbeat now.
     pub fn on_heartbeat(&self, from: NodeId) {
-        todo!("R9: {from:?}")
+        todo!("R7: {from:?}")
     }
 
-    /// Extension: records a heartbeat at a given instant.
+    /// Completion: records a heartbeat at a given instant.
     pub fn on_heartbeat_at(&self, from: NodeId, at: Instant) {
-        todo!("R9: {from:?}, {at:?}")
+        todo!("R7: {from:?}, {at:?}")
     }
 
     /// Checks the members now.
     pub async fn check_members(&self) -> Vec<NodeId> {
-        todo!("R10")
+        todo!("R6")
     }
 
-    /// Extension: checks the members at a given instant.
+    /// Completion: checks the members at a given instant.
     pub fn check_members_at(&self, now: Instant) -> Vec<NodeId> {
-        todo!("R10: {now:?}")
+        todo!("R6: {now:?}")
     }
 
     /// Returns the members.
     pub fn members(&self) -> Vec<NodeInfo> {
-        todo!("R9, R12")
+        todo!("R7")
     }
 
     /// Subscribes to the list of present members.
     pub fn subscribe(&self) -> watch::Receiver<Vec<NodeId>> {
-        todo!("R11")
+        todo!("R7")
     }
 
     /// Starts an election.
     pub async fn trigger_election(&mut self) {
-        todo!("R13")
+        todo!("R8")
     }
 
     /// Returns the current leader.
     pub fn leader(&self) -> Option<NodeId> {
-        todo!("R13")
+        todo!("R8")
     }
 
     /// Returns this node's shards.
     pub fn my_shards(&self) -> Vec<ShardId> {
-        todo!("R12")
+        todo!("R8")
+    }
+}
+
+// Optional extension: you may leave this method unwritten, or delete it.
+
+impl LeaderElection {
+    /// Extension: handles the response timeout and returns the messages to send.
+    pub fn on_timeout(&mut self) -> Vec<(NodeId, ElectionMessage)> {
+        todo!("R14")
     }
 }

@@ -83,30 +83,15 @@ pub fn rebalances<'a>(case: &Case<'a, Script>) -> Vec<Rebalance<'a>> {
     rebalances
 }
 
-impl Rebalance<'_> {
-    /// Returns a move for each shard that had an owner before, and has another owner afterwards.
-    pub fn actual_moves(&self) -> Vec<Move> {
-        let mut moves = Vec::new();
-        for (shard, owners) in self.before.iter().zip(self.after).enumerate() {
-            if let (&Some(from), &Some(to)) = owners
-                && from != to
-            {
-                let shard = shard as u32;
-                moves.push(Move { shard, from, to });
-            }
-        }
-        moves
-    }
-}
-
-/// Returns whether the script's first step creates the `ShardManager`.
-pub fn creates_its_shards(case: &Case<'_, Script>) -> bool {
-    matches!(case.steps().next(), Some((_, Step::shards { .. }, _)))
+/// Returns whether the script begins by creating the `ShardManager` and assigning its shards.
+fn creates_its_shards(case: &Case<'_, Script>) -> bool {
+    let steps: Vec<&Step> = case.steps().map(|(_, step, _)| step).collect();
+    matches!(steps[..], [Step::shards { .. }, Step::assign { .. }, ..])
 }
 
 fn owners_in(response: &Response) -> Option<&Owners> {
     match response {
-        Response::owners(owners) | Response::existing_owners(owners) => Some(owners),
+        Response::owners(owners) => Some(owners),
         _ => None,
     }
 }
