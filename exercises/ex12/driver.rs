@@ -1,7 +1,6 @@
 //! Executes protocol steps on the API of the exercise.
 
 mod cluster;
-mod counter;
 mod decode;
 mod encode;
 mod messages;
@@ -9,8 +8,8 @@ mod messages;
 use cluster::Cluster;
 use ex12::{Acceptor, Learner, MultiPaxos, PaxosInstance, Phase1Message, Phase2Message, ProposalNumber, Proposer};
 use ex12_protocol::{
-    AcceptorSet, CountedAppend, Decision, Events, Number, Order, Paxos, Proposal, Reply, RoleIndex, ValueId, Vote,
-    cluster_size, proposal_under,
+    AcceptorSet, Decision, Events, Number, Paxos, Proposal, Reply, RoleIndex, ValueId, Vote, cluster_size,
+    proposal_under,
 };
 use runner::aio::{Flavor, Runtime};
 use runner::collections::VecMap;
@@ -92,20 +91,6 @@ impl Paxos for Driver {
         self.on_cluster(|cluster| cluster.stabilize(proposer, reach))
     }
 
-    fn compare(&mut self, left: Number, right: Number) -> Order {
-        match decode::number(left).cmp(&decode::number(right)) {
-            std::cmp::Ordering::Less => Order::Less,
-            std::cmp::Ordering::Equal => Order::Equal,
-            std::cmp::Ordering::Greater => Order::Greater,
-        }
-    }
-
-    fn operators(&mut self, left: Number, right: Number) -> (bool, bool) {
-        let is_less = decode::number(left) < decode::number(right);
-        let is_equal = decode::number(left) == decode::number(right);
-        (is_less, is_equal)
-    }
-
     fn receive_prepare(&mut self, id: u64, number: Number) -> Reply {
         let reply: Phase1Message = self.acceptor(id).receive_prepare(decode::number(number));
         encode::reply(&reply)
@@ -144,13 +129,6 @@ impl Paxos for Driver {
         }
     }
 
-    fn echo(&mut self, id: u64, from: RoleIndex) {
-        let Some(proposal) = self.issued(id, 0) else { return };
-
-        let message = Phase1Message::Prepare { proposal };
-        self.proposer(id).receive_promise(from as u64, message);
-    }
-
     fn quorum(&mut self, id: u64, total: usize) -> bool {
         self.proposer(id).has_promise_quorum(total)
     }
@@ -187,7 +165,7 @@ impl Paxos for Driver {
             return Decision::NoQuorum;
         };
 
-        let runtime = self.runtime.get_or_insert_with(|| Runtime::new(Flavor::CurrentThread));
+        let runtime = self.runtime.get_or_insert_with(|| Runtime::new(Flavor::Paused));
         let result = runtime.block_on(instance.propose(decode::value(value_id)));
         encode::decision(result)
     }
@@ -201,15 +179,9 @@ impl Paxos for Driver {
             return Decision::NoQuorum;
         };
 
-        let runtime = self.runtime.get_or_insert_with(|| Runtime::new(Flavor::CurrentThread));
+        let runtime = self.runtime.get_or_insert_with(|| Runtime::new(Flavor::Paused));
         let result = runtime.block_on(log.append(leader, decode::value(value_id)));
         encode::decision(result)
-    }
-
-    fn append_and_count(&mut self, leader: u64, value_id: ValueId) -> CountedAppend {
-        let decision = self.append(leader, value_id);
-        let prepares = self.log.as_ref().map_or(0, counter::read_or_zero);
-        CountedAppend { decision, prepares }
     }
 
     fn log(&mut self) -> Vec<ValueId> {

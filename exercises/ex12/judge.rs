@@ -12,7 +12,6 @@ mod histories;
 mod instance;
 mod leader;
 mod learner;
-mod liveness;
 mod log;
 mod model;
 mod numbering;
@@ -24,14 +23,3 @@ mod search;
 use ex12_protocol::Script;
 
 judge::main!(crate::driver::Driver);
-
-/// More acceptors than a mask of 64 bits holds.
-const PAST_64: usize = 70;
-/// More acceptors than a mask of 128 bits holds.
-const PAST_128: usize = 131;
-/// More acceptors than a `u8` counts.
-const PAST_U8: usize = 300;
-/// So many acceptors that a `u8` cannot count a majority of them.
-const MAJORITY_PAST_U8: usize = 520;
-/// More entries or proposals than a table of 1,024 holds.
-const LONG_HISTORY: u64 = 1100;

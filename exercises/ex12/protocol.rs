@@ -19,14 +19,11 @@ pub type RoleIndex = usize;
 /// A set of acceptors of the cluster: bit `k` is acceptor `k`.
 pub type AcceptorSet = u8;
 
-/// Identifies a value. Apart from [`EMPTY`] and [`LONG`], a value is the decimal digits of its ID.
+/// Identifies a value. Apart from [`EMPTY`], a value is the decimal digits of its ID.
 pub type ValueId = u64;
 
 /// The value without any bytes.
 pub const EMPTY: ValueId = 0;
-
-/// A value of 70,000 bytes that is not UTF-8.
-pub const LONG: ValueId = 70_000;
 
 /// Stands for bytes that the script never proposed.
 pub const UNKNOWN: ValueId = u64::MAX;
@@ -69,25 +66,13 @@ pub struct Proposal {
 
 /// Returns the proposal that scripts make under `number`, so that a number has only one value.
 ///
-/// The round [`LONG`] has the long value. Other numbers are hashed to a few values, which therefore
-/// repeat and do not grow with the numbers.
+/// Numbers are hashed to a few values, which therefore repeat and do not grow with the numbers.
 pub fn proposal_under(number: Number) -> Proposal {
     const VALUES: u64 = 7;
 
     let hash = 3 * (number.round % VALUES) + 5 * (number.proposer % VALUES);
-    let value_id = if number.round == LONG { LONG } else { hash % VALUES };
+    let value_id = hash % VALUES;
     Proposal { number, value_id }
-}
-
-/// The result of `cmp` on two numbers.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Order {
-    /// The first number is smaller.
-    Less,
-    /// The numbers are the same.
-    Equal,
-    /// The first number is larger.
-    Greater,
 }
 
 /// An answer of phase 1.
@@ -131,15 +116,6 @@ pub enum Decision {
     NoQuorum,
     /// A rival has this number.
     Conflict(Number),
-}
-
-/// The result of an append, with the count of phase 1 runs after the append.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub struct CountedAppend {
-    /// The result of `append`.
-    pub decision: Decision,
-    /// The result of `prepares`, or 0 if that method is not implemented.
-    pub prepares: u64,
 }
 
 /// A call to a role of the cluster, with its result.
@@ -226,11 +202,6 @@ runner::protocol! {
         /// Runs up to two uncontested attempts with `reach`, then informs both learners.
         fn stabilize(proposer: RoleIndex, reach: AcceptorSet) -> Events => { lines::stabilize(*proposer, *reach) };
 
-        /// Compares two numbers with `cmp`.
-        fn compare(left: Number, right: Number) -> Order => "{left}.cmp(&{right})";
-        /// Compares two numbers with `<` and with `==`.
-        fn operators(left: Number, right: Number) -> (bool, bool) => "{{ let (a, b) = ({left}, {right}); (a < b, a == b) }}";
-
         /// Hands a `Prepare` to the acceptor `id`.
         fn receive_prepare(id: u64, number: Number) -> Reply => "acceptor{id}.receive_prepare({number})";
         /// Hands the [proposal under](proposal_under) `number` to the acceptor `id`.
@@ -253,8 +224,6 @@ runner::protocol! {
             let message = format!("Phase1Message::Nack {{ proposal: {refused}, highest_seen: {seen} }}");
             format!("proposer{id}.receive_promise({from}, {message});")
         };
-        /// Hands a proposer its own `Prepare`.
-        fn echo(id: u64, from: RoleIndex) => "proposer{id}.receive_promise({from}, Phase1Message::Prepare {{ proposal: current }});";
         /// Returns whether a majority has promised.
         fn quorum(id: u64, total: usize) -> bool => "proposer{id}.has_promise_quorum({total})";
         /// Runs phase 2a with the value `own`. Returns the proposal in the `Accept`.
@@ -283,10 +252,6 @@ runner::protocol! {
         /// Appends a value.
         fn append(leader: u64, value_id: ValueId) -> Decision => {
             format!("log.append({leader}, {}).await", lines::value(*value_id))
-        };
-        /// Appends a value, and then reads `prepares` if that method is implemented.
-        fn append_and_count(leader: u64, value_id: ValueId) -> CountedAppend => {
-            format!("(log.append({leader}, {}).await, log.prepares())", lines::value(*value_id))
         };
         /// Returns the chosen values.
         fn log() -> Vec<ValueId> => "log.log()";
@@ -370,7 +335,7 @@ impl fmt::Debug for Event {
 
 /// Renders steps for reports.
 mod lines {
-    use super::{AcceptorSet, EMPTY, LONG, Number, PROPOSERS, RoleIndex, ValueId, cluster_size, is_in, proposal_under};
+    use super::{AcceptorSet, EMPTY, Number, PROPOSERS, RoleIndex, ValueId, cluster_size, is_in, proposal_under};
 
     pub fn proposer_name(proposer: RoleIndex) -> String {
         format!("p{}", proposer % PROPOSERS)
@@ -420,7 +385,6 @@ mod lines {
     pub fn value(value_id: ValueId) -> String {
         match value_id {
             EMPTY => "Value(vec![])".to_owned(),
-            LONG => format!("Value(vec![255; {value_id}])"),
             _ => format!("Value(b\"{value_id}\".to_vec())"),
         }
     }

@@ -1,29 +1,21 @@
-//! The workload of the budget: a log written under one leader.
+//! The workload of the budget: a long series of proposals to one acceptor.
 
-use ex12::{ConsensusResult, MultiPaxos, Value};
+use ex12::{Acceptor, Phase2Message, ProposalNumber, Value};
 use runner::Work;
 
-runner::workloads! { append }
+runner::workloads! { proposals }
 
-/// Appends `size` entries to a new log, one by one, and returns the sum of the chosen entries.
-fn append(size: usize) -> Work {
-    let runtime = runner::aio::Runtime::new(runner::aio::Flavor::CurrentThread);
+/// Runs both phases of `size` proposals, and returns the number that the acceptor accepts.
+fn proposals(size: usize) -> Work {
     runner::work(move || {
-        runtime.block_on(async {
-            let mut log = MultiPaxos::new(3);
-            let mut sum = 0;
-            for entry in 1..=size as u64 {
-                sum += chosen(&log.append(0, Value(entry.to_le_bytes().to_vec())).await);
-            }
-            sum
-        })
+        let mut acceptor = Acceptor::new(0);
+        let mut accepted = 0;
+        for round in 1..=size as u64 {
+            let proposal = ProposalNumber { round, proposer_id: 0 };
+            acceptor.receive_prepare(proposal);
+            let vote = acceptor.receive_accept(proposal, Value(vec![1]));
+            accepted += u64::from(matches!(vote, Phase2Message::Accepted { .. }));
+        }
+        accepted
     })
-}
-
-/// Returns the chosen entry, whose bytes are a little-endian number, or 0 if no entry was chosen.
-fn chosen(result: &ConsensusResult) -> u64 {
-    match result {
-        ConsensusResult::Chosen(Value(bytes)) => bytes.iter().rev().fold(0, |sum, byte| sum << 8 | u64::from(*byte)),
-        ConsensusResult::NoQuorum | ConsensusResult::Conflict(_) => 0,
-    }
 }

@@ -8,7 +8,7 @@ use runner::network::{Id, Network};
 use super::messages::{Address, Message, label, label_proposal, name};
 use super::{decode, encode};
 
-/// The number of attempts that R10 allows.
+/// The number of attempts that R12 allows.
 const ATTEMPTS: usize = 2;
 /// The learner that hears of each acceptance at once.
 const PROMPT_LEARNER: RoleIndex = 0;

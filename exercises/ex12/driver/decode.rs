@@ -1,7 +1,7 @@
 //! Converts the arguments of steps to the types of the API.
 
 use ex12::{ProposalNumber, Value};
-use ex12_protocol::{EMPTY, LONG, Number, Proposal, ValueId};
+use ex12_protocol::{EMPTY, Number, Proposal, ValueId};
 
 pub(super) fn number(number: Number) -> ProposalNumber {
     ProposalNumber {
@@ -14,7 +14,6 @@ pub(super) fn number(number: Number) -> ProposalNumber {
 pub(super) fn value(value_id: ValueId) -> Value {
     match value_id {
         EMPTY => Value(Vec::new()),
-        LONG => Value(vec![u8::MAX; LONG as usize]),
         _ => Value(value_id.to_string().into_bytes()),
     }
 }

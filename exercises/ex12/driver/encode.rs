@@ -1,9 +1,7 @@
 //! Converts the results of the API to the types of the protocol.
 
 use ex12::{ConsensusResult, Phase1Message, Phase2Message, ProposalNumber, Value};
-use ex12_protocol::{Decision, EMPTY, LONG, Number, Proposal, Reply, UNKNOWN, ValueId, Vote};
-
-use super::decode;
+use ex12_protocol::{Decision, EMPTY, Number, Proposal, Reply, UNKNOWN, ValueId, Vote};
 
 pub(super) fn number(number: ProposalNumber) -> Number {
     Number {
@@ -18,10 +16,6 @@ pub(super) fn value(value: &Value) -> ValueId {
     if bytes.is_empty() {
         return EMPTY;
     }
-    if bytes.len() == LONG as usize && *bytes == decode::value(LONG).0 {
-        return LONG;
-    }
-
     match std::str::from_utf8(bytes) {
         Ok(digits) => digits.parse().unwrap_or(UNKNOWN),
         Err(_) => UNKNOWN,
@@ -66,7 +60,7 @@ pub(super) fn vote(message: &Phase2Message) -> Vote {
 pub(super) fn decision(result: ConsensusResult) -> Decision {
     match result {
         ConsensusResult::Chosen(chosen) => Decision::Chosen(value(&chosen)),
-        ConsensusResult::NoQuorum => Decision::NoQuorum,
         ConsensusResult::Conflict(rival) => Decision::Conflict(number(rival)),
+        _ => Decision::NoQuorum,
     }
 }

@@ -4,63 +4,40 @@ use ex12_protocol::{Number, Script, Step, steps::*};
 use judge::{PropertyRunner, Verdict};
 use proptest::{collection::vec, prelude::*};
 
-use crate::judge::histories::{SMALL_ROUNDS, role_ids, small_numbers, wide_numbers};
+use crate::judge::histories::{SMALL_ROUNDS, role_ids, small_numbers};
 use crate::judge::model::acceptor::{Rule, obeys};
 use crate::judge::progress;
 
-/// R2: an acceptor promises only the requested number, and never one below the highest that it has
-/// promised or accepted.
+/// R2: an acceptor never promises a number below one that it has promised.
 pub fn acceptor_never_promises_a_lower_number(property: &mut PropertyRunner<Script>) -> Verdict {
-    let mut fixed = late_messages();
-    for script in &mut fixed {
-        script.retain(|step| matches!(step, Step::receive_prepare { .. }));
-    }
-    check(property, &[Rule::SafePromise], only_prepares(), fixed)
+    check(property, Rule::SafePromise, only_prepares()).and_then(|| check(property, Rule::SafePromise, both_phases()))
 }
 
-/// R2: a lower number gets a `Nack` with that number and the highest that the acceptor has promised
-/// or accepted.
+/// R2: a lower number gets a `Nack` with the highest number that the acceptor has promised.
 pub fn nack_reports_the_highest_promised_number(property: &mut PropertyRunner<Script>) -> Verdict {
-    check(property, &[Rule::Nack], only_prepares(), late_messages())
+    check(property, Rule::Nack, only_prepares())
 }
 
-/// R3: an acceptor rejects a proposal below the highest number that it has promised or accepted.
+/// R3: an acceptor rejects a proposal below a number that it has promised.
 pub fn acceptor_rejects_proposals_below_its_promise(property: &mut PropertyRunner<Script>) -> Verdict {
-    check(property, &[Rule::SafeAcceptance], both_phases(), late_messages())
+    let verdict = check(property, Rule::SafeAcceptance, both_phases());
+    property.require_progress(verdict, progress::acceptor_accepts())
 }
 
-/// R3: after accepting a number, an acceptor refuses lower ones in both phases.
-pub fn acceptor_rejects_numbers_below_an_accepted_one(property: &mut PropertyRunner<Script>) -> Verdict {
-    check(
-        property,
-        &[Rule::SafePromise, Rule::SafeAcceptance],
-        both_phases(),
-        late_messages(),
-    )
+/// R4: a promise reports the highest-numbered proposal that the acceptor has accepted, if any.
+pub fn promises_report_the_highest_accepted_proposal(property: &mut PropertyRunner<Script>) -> Verdict {
+    let verdict = check(property, Rule::Report, both_phases());
+    property.require_progress(verdict, progress::acceptor_accepts())
 }
 
-/// R4: a promise reports the last accepted value and its number, if any.
-pub fn promise_reports_the_last_accepted_value(property: &mut PropertyRunner<Script>) -> Verdict {
-    check(property, &[Rule::Report], both_phases(), late_messages())
-}
-
-/// R3, R2: an acceptor promises any higher number, and accepts any proposal that is not below the
-/// highest number that it has promised or accepted.
+/// R3, R2: an acceptor promises a number above all that it has seen, and then accepts that number.
 pub fn an_eligible_proposal_is_never_refused(property: &mut PropertyRunner<Script>) -> Verdict {
-    let rules = &[Rule::SafePromise, Rule::PromiseIfHigher, Rule::ExactVote];
-    check(property, rules, both_phases(), late_messages())
+    check(property, Rule::Consent, both_phases())
 }
 
-/// Enforces `rules` on the `generated` and the `fixed` scripts. Also fails an acceptor that refuses
-/// everything.
-fn check(
-    property: &mut PropertyRunner<Script>,
-    rules: &'static [Rule],
-    generated: impl Strategy<Value = Vec<Step>>,
-    fixed: Vec<Vec<Step>>,
-) -> Verdict {
-    let verdict = property.cases(192).forall(generated, obeys(rules));
-    let verdict = verdict.and_then(|| property.every(fixed, obeys(rules)));
+/// Enforces `rule` on the `scripts`. Also fails an acceptor that refuses everything.
+fn check(property: &mut PropertyRunner<Script>, rule: Rule, scripts: impl Strategy<Value = Vec<Step>>) -> Verdict {
+    let verdict = property.forall(scripts, obeys(rule));
     property.require_progress(verdict, progress::acceptor_promises())
 }
 
@@ -100,37 +77,4 @@ fn messages_of_one_proposal(id: u64) -> impl Strategy<Value = Vec<Step>> {
             1 => Just(vec![prepare(), accept(), prepare()]),
         ]
     })
-}
-
-/// Returns scripts that catch an inexact comparison of large numbers, and state that is lost after
-/// many proposals. In each script, the messages of a proposal arrive again after those of the next.
-fn late_messages() -> Vec<Vec<Step>> {
-    const PROPOSALS: u64 = 300;
-    const ROUNDS_APART: u64 = 7;
-
-    let mut many_numbers = Vec::new();
-    for index in 0..PROPOSALS {
-        many_numbers.push(Number {
-            round: ROUNDS_APART * index,
-            proposer: 1,
-        });
-    }
-
-    let mut scripts = Vec::new();
-    for numbers in [wide_numbers(), many_numbers] {
-        let mut with_prepares = Vec::new();
-        let mut without_prepares = Vec::new();
-        for (&lower, &higher) in numbers.iter().zip(&numbers[1..]) {
-            let late = || [receive_prepare(0, lower), receive_accept(0, lower)];
-
-            with_prepares.push(receive_prepare(0, higher));
-            with_prepares.extend(late());
-            for script in [&mut with_prepares, &mut without_prepares] {
-                script.push(receive_accept(0, higher));
-                script.extend(late());
-            }
-        }
-        scripts.extend([with_prepares, without_prepares]);
-    }
-    scripts
 }

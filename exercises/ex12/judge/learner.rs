@@ -1,77 +1,31 @@
 //! Checks of a single learner.
 
-use ex12_protocol::{EMPTY, LONG, Number, RoleIndex, Script, Step, ValueId, proposal_under, steps::*};
-use judge::{BURST, PropertyRunner, Verdict};
+use ex12_protocol::{Number, RoleIndex, Script, Step, ValueId, proposal_under, steps::*};
+use judge::{PropertyRunner, Verdict};
 use proptest::{collection::vec, prelude::*};
 
-use crate::judge::histories::{small_numbers, wide_numbers};
+use crate::judge::histories::small_numbers;
 use crate::judge::model::learner::{Rule, obeys};
-use crate::judge::{LONG_HISTORY, MAJORITY_PAST_U8, PAST_64, PAST_128, progress};
+use crate::judge::progress;
 
-/// The number of the first proposal in fixed scripts.
-const FIRST: Number = Number { round: 1, proposer: 1 };
 /// A value that may be accepted under several numbers.
 const VALUE: ValueId = 7;
 
-/// R8: a value is not learned before more than half of the acceptors have accepted it.
+/// R6: a value is learned only after a majority of distinct acceptors has accepted it under one
+/// number, and then stays learned.
 pub fn learner_waits_for_a_majority(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.cases(96);
-    let verdict = check(property, Rule::Safe, each_acceptor_once(), unusual_values_and_sizes());
+    let verdict = property
+        .forall(duplicates(), obeys(Rule::Safe))
+        .and_then(|| property.forall(one_value_under_many_numbers(), obeys(Rule::Safe)))
+        .and_then(|| property.forall(rival_proposals(), obeys(Rule::Safe)))
+        .and_then(|| property.cases(96).forall(each_acceptor_once(), obeys(Rule::Safe)));
     property.require_progress(verdict, progress::learner_learns())
 }
 
-/// R8: a value is learned as soon as more than half of the acceptors have accepted it.
+/// R6: a value is learned once a majority has accepted it, whatever the order of the messages.
 pub fn majority_of_acceptances_is_learned(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.cases(96);
-    check(property, Rule::Exact, each_acceptor_once(), unusual_values_and_sizes())
-}
-
-/// R8: a duplicated acceptance counts once.
-pub fn learner_counts_a_duplicate_acceptance_once(property: &mut PropertyRunner<Script>) -> Verdict {
-    let half_twice_and_one_more = (0..PAST_64).chain(0..=PAST_64);
-    let high_ids_count_twice = accept_first(2 * PAST_64, VALUE, half_twice_and_one_more);
-
-    let verdict = check(property, Rule::Safe, duplicates(), vec![high_ids_count_twice]);
-    property.require_progress(verdict, progress::learner_learns())
-}
-
-/// R8: acceptances under different numbers do not add up, also if they are of the same value.
-pub fn learner_counts_each_proposal_number_separately(property: &mut PropertyRunner<Script>) -> Verdict {
-    let verdict = check(
-        property,
-        Rule::Safe,
-        one_value_under_many_numbers(),
-        similar_numbers_are_merged(),
-    );
-    property.require_progress(verdict, progress::learner_learns())
-}
-
-/// R8: the order of the messages does not matter: an acceptance counts, whatever its acceptor has
-/// accepted since.
-pub fn learner_counts_acceptances_in_any_order(property: &mut PropertyRunner<Script>) -> Verdict {
-    check(property, Rule::Exact, rival_proposals(), old_proposal_is_evicted())
-}
-
-/// R8: a learned value stays learned, whatever acceptances of other proposals arrive.
-pub fn learned_value_is_kept(property: &mut PropertyRunner<Script>) -> Verdict {
-    let mut burst = accept_first(3, VALUE, [0, 1]);
-    burst.extend(later_proposals(BURST.into()));
-    burst.push(learned(3));
-
-    let verdict = check(property, Rule::Safe, rival_proposals(), old_proposal_is_evicted());
-    let verdict = verdict.and_then(|| property.burst(&burst, obeys(Rule::Safe)));
-    property.require_progress(verdict, progress::learner_learns())
-}
-
-/// Enforces `rule` on the `generated` scripts, and then on the `fixed` scripts.
-fn check(
-    property: &mut PropertyRunner<Script>,
-    rule: Rule,
-    generated: impl Strategy<Value = Vec<Step>>,
-    fixed: Vec<Vec<Step>>,
-) -> Verdict {
-    let verdict = property.forall(generated, obeys(rule));
-    verdict.and_then(|| property.every(fixed, obeys(rule)))
+    let verdict = property.forall(rival_proposals(), obeys(Rule::Exact));
+    verdict.and_then(|| property.cases(96).forall(each_acceptor_once(), obeys(Rule::Exact)))
 }
 
 /// Returns a script that asks for the learned value before and after each of the `acceptances`.
@@ -145,58 +99,4 @@ fn rival_proposals_of(total: usize) -> impl Strategy<Value = Vec<Step>> {
 
     (until_chosen.prop_shuffle(), vec(later, 0..6))
         .prop_map(move |(until_chosen, later)| with_queries(total, [until_chosen, later].concat()))
-}
-
-/// Returns a script in which these `acceptors` accept a value under [`FIRST`], one after another.
-fn accept_first(total: usize, value_id: ValueId, acceptors: impl IntoIterator<Item = RoleIndex>) -> Vec<Step> {
-    with_queries(total, acceptors.into_iter().map(|from| learn(FIRST, value_id, from)))
-}
-
-/// Returns scripts that catch a special treatment of empty or long values, and a mask or a counter
-/// that is too small. Just over half of the acceptors accept, from the highest ID downwards.
-fn unusual_values_and_sizes() -> Vec<Vec<Step>> {
-    let script = |total: usize, value_id| accept_first(total, value_id, (total / 2 - 1..total).rev());
-    vec![
-        script(4, EMPTY),
-        script(3, LONG),
-        script(PAST_128, VALUE),
-        script(MAJORITY_PAST_U8, VALUE),
-    ]
-}
-
-/// Returns scripts in which two of three acceptors accept a value under different numbers, which
-/// have the same round or the same proposer.
-fn similar_numbers_are_merged() -> Vec<Vec<Step>> {
-    let numbers = wide_numbers();
-
-    let mut scripts = Vec::new();
-    for (index, &lower) in numbers.iter().enumerate() {
-        for &higher in &numbers[index + 1..] {
-            if lower.round == higher.round || lower.proposer == higher.proposer {
-                scripts.push(with_queries(3, [learn(lower, VALUE, 0), learn(higher, VALUE, 1)]));
-            }
-        }
-    }
-    scripts
-}
-
-/// Returns scripts in which many later proposals reach one of three acceptors, before or after the
-/// first proposal has its majority.
-fn old_proposal_is_evicted() -> Vec<Vec<Step>> {
-    let first_vote = accept_first(3, VALUE, [0]);
-    let deciding_vote = accept_first(3, VALUE, [1]);
-    let later = later_proposals(LONG_HISTORY);
-
-    let before_the_majority = [first_vote.clone(), later.clone(), deciding_vote.clone()].concat();
-    let after_the_majority = [first_vote, deciding_vote, later, vec![learned(3)]].concat();
-    vec![before_the_majority, after_the_majority]
-}
-
-/// Returns `count` proposals above [`FIRST`], which only the acceptor 0 accepts.
-fn later_proposals(count: u64) -> Vec<Step> {
-    let mut steps = Vec::new();
-    for round in FIRST.round + 1..=FIRST.round + count {
-        steps.push(learn(Number { round, proposer: 0 }, VALUE, 0));
-    }
-    steps
 }

@@ -23,26 +23,15 @@ const LEADER: u64 = 1;
 /// Requires a new acceptor to promise.
 pub fn acceptor_promises() -> Progress<'static, Script> {
     let script = [receive_prepare(0, NUMBER)];
-    Progress::new(&script, "a new acceptor does not promise this number", is_consent)
+    let is_promise = |response: &Response| matches!(response, Response::receive_prepare(Reply::Promise { .. }));
+    Progress::new(&script, "a new acceptor does not promise this number", is_promise)
 }
 
-/// Requires a new acceptor to promise or to accept.
-pub fn acceptor_promises_or_accepts() -> Progress<'static, Script> {
+/// Requires a new acceptor to accept the number that it has promised.
+pub fn acceptor_accepts() -> Progress<'static, Script> {
     let script = [receive_prepare(0, NUMBER), receive_accept(0, NUMBER)];
-    Progress::new(
-        &script,
-        "a new acceptor neither promises nor accepts this number",
-        is_consent,
-    )
-}
-
-/// Returns whether `response` promises or accepts [`NUMBER`].
-fn is_consent(response: &Response) -> bool {
-    matches!(
-        response,
-        Response::receive_prepare(Reply::Promise { number: NUMBER, .. })
-            | Response::receive_accept(Vote::Accepted(NUMBER))
-    )
+    let is_acceptance = |response: &Response| matches!(response, Response::receive_accept(Vote::Accepted(_)));
+    Progress::new(&script, "a new acceptor does not accept this proposal", is_acceptance)
 }
 
 /// Requires a proposer to have a quorum when all acceptors have promised.

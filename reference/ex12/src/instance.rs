@@ -48,7 +48,7 @@ impl PaxosInstance {
                 .receive_promise(acceptor.id, acceptor.receive_prepare(proposal));
         }
         let total = self.acceptors.len();
-        let Some(Phase2Message::Accept { proposal, value }) = self.proposer.accept(value, total) else {
+        let Some(Phase2Message::Accept { proposal, value }) = self.proposer.offer(value, total) else {
             return ConsensusResult::NoQuorum;
         };
         // Use an extra learner to compute the result, because `self.learners` may be empty.

@@ -78,6 +78,11 @@ impl Proposer {
     /// may already be chosen, or `own` if none was reported. Repeated calls for one proposal return
     /// the same value, even if more promises arrive.
     pub fn accept(&mut self, own: Value, total: usize) -> Option<Phase2Message> {
+        self.offer(own, total)
+    }
+
+    /// Phase 2a for the instance, which must not depend on the optional [`Self::accept`].
+    pub(crate) fn offer(&mut self, own: Value, total: usize) -> Option<Phase2Message> {
         let proposal = self.current_proposal.filter(|_| self.has_promise_quorum(total))?;
         let value = self.offered.take().or_else(|| self.highest_accepted()).unwrap_or(own);
         self.offered = Some(value.clone());

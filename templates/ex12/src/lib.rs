@@ -112,12 +112,6 @@ impl Proposer {
         let _ = total;
         todo!()
     }
-
-    /// Phase 2a: returns the message for the acceptors, once a majority has promised.
-    pub fn accept(&mut self, own: Value, total: usize) -> Option<Phase2Message> {
-        let _ = (own, total);
-        todo!()
-    }
 }
 
 /// A learner, which finds out the chosen value.
@@ -173,6 +167,15 @@ impl PaxosInstance {
     /// Stops an acceptor.
     pub fn fail_acceptor(&mut self, id: u64) {
         let _ = id;
+        todo!()
+    }
+}
+
+// Optional extensions. Unless your instructor asks for them, you may leave or delete what follows.
+impl Proposer {
+    /// Phase 2a: returns the message for the acceptors, once a majority has promised.
+    pub fn accept(&mut self, own: Value, total: usize) -> Option<Phase2Message> {
+        let _ = (own, total);
         todo!()
     }
 }

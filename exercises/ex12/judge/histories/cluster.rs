@@ -27,7 +27,7 @@ fn settling_schedules_of(total: usize) -> impl Strategy<Value = Vec<Step>> {
 }
 
 /// Generates a cluster of `total` acceptors, and several attempts to get a value chosen.
-pub fn schedules(total: usize) -> impl Strategy<Value = Vec<Step>> {
+fn schedules(total: usize) -> impl Strategy<Value = Vec<Step>> {
     let attempt = (0..PROPOSERS).prop_flat_map(move |proposer| attempts(total, proposer));
 
     vec(attempt, 3..=7).prop_map(move |attempts| {

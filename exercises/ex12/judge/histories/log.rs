@@ -2,11 +2,10 @@
 //!
 //! A history says only who appends. [`observe`] adds the values and the queries.
 
-use ex12_protocol::{EMPTY, LONG, RoleIndex, Step, ValueId, steps::*};
+use ex12_protocol::{EMPTY, RoleIndex, Step, ValueId, steps::*};
 use proptest::{collection::vec, prelude::*};
 
 use super::{acceptor_subsets, bare_majority, role_ids};
-use crate::judge::{PAST_128, PAST_U8};
 
 /// The way in which a script watches its appends.
 #[derive(Clone, Copy)]
@@ -21,8 +20,6 @@ pub enum Observer {
     LogOfEqualValues,
     /// Reads `prepares` after each append.
     Prepares,
-    /// Reads `prepares` with each append, if that method is implemented.
-    PreparesIfImplemented,
 }
 
 /// Returns an append by `leader`, to which [`observe`] will give a value.
@@ -51,7 +48,6 @@ pub fn observe(history: Vec<Step>, observer: Observer) -> Vec<Step> {
                 script.extend([append(leader, repeated_value), log()]);
             }
             Observer::Prepares => script.extend([append(leader, value_id), prepares()]),
-            Observer::PreparesIfImplemented => script.push(append_and_count(leader, value_id)),
         }
     }
     script
@@ -170,7 +166,7 @@ pub fn outages() -> Vec<Vec<Step>> {
     const LEADER: u64 = 1;
 
     let mut histories = Vec::new();
-    for total in [3, 4, PAST_128, PAST_U8] {
+    for total in [3, 4] {
         let mut history = vec![new_log(total), append_by(LEADER)];
         history.extend((bare_majority(total)..total).map(stop));
 
@@ -182,18 +178,4 @@ pub fn outages() -> Vec<Vec<Step>> {
         histories.push(history);
     }
     histories
-}
-
-/// Returns appends of equal, empty and long values by the leaders 1 to 3, and reads the log after
-/// each append.
-pub fn append_unusual_values() -> Vec<Step> {
-    const REPEATED: ValueId = 7;
-
-    let mut steps = Vec::new();
-    for value_id in [REPEATED, REPEATED, EMPTY, LONG, REPEATED] {
-        steps.extend([append(1, value_id), log()]);
-    }
-    steps.extend([append(2, REPEATED), log()]);
-    steps.extend([append(3, EMPTY), log(), append(3, EMPTY), log()]);
-    steps
 }

@@ -28,8 +28,6 @@ pub struct Shape {
     pub acceptance: f64,
     /// A message answers an earlier proposal, if there is one.
     pub lateness: f64,
-    /// A message is the proposer's own `Prepare`.
-    pub echo: f64,
     /// The proposer is queried after a message. It is always queried before the next proposal.
     pub querying: f64,
     pub query: Query,
@@ -41,7 +39,6 @@ pub enum Query {
     None,
     Quorum,
     Accept,
-    QuorumAndAccept,
 }
 
 /// One proposal, for which only promises without a report arrive.
@@ -52,7 +49,6 @@ pub const PROMISES: Shape = Shape {
     refusal: 0.0,
     acceptance: 0.0,
     lateness: 0.0,
-    echo: 0.0,
     querying: 1.0,
     query: Query::Quorum,
 };
@@ -80,7 +76,6 @@ struct Delivery {
     from: RoleIndex,
     /// The number of proposals that have begun since the proposal that the message answers.
     age: usize,
-    is_echo: bool,
     /// If the proposer is queried afterwards, the value that it then wants.
     query: Option<ValueId>,
 }
@@ -119,10 +114,9 @@ fn deliveries(shape: &Shape, total: usize) -> impl Strategy<Value = Delivery> + 
     let own_value = prop_oneof![1 => Just(EMPTY), 5 => OWN..OWN + 9];
     let query = sometimes(shape.querying, own_value);
 
-    (0..total, late_age, weighted(shape.echo), query).prop_map(|(from, late_age, is_echo, query)| Delivery {
+    (0..total, late_age, query).prop_map(|(from, late_age, query)| Delivery {
         from,
         age: late_age.unwrap_or(0),
-        is_echo,
         query,
     })
 }
@@ -133,7 +127,7 @@ fn sometimes<S: Strategy>(probability: f64, values: S) -> impl Strategy<Value = 
 }
 
 /// Returns enough calls to `prepare` that the next number exceeds all [`small_numbers`].
-pub fn pass_small_numbers(id: u64) -> Vec<Step> {
+fn pass_small_numbers(id: u64) -> Vec<Step> {
     vec![prepare(id); SMALL_ROUNDS as usize]
 }
 
@@ -183,9 +177,6 @@ impl Proposer {
     /// Returns the step of `delivery`, which happens during the last of `attempts`.
     fn delivery_step(self, delivery: &Delivery, attempts: &[Attempt]) -> Step {
         let from = delivery.from;
-        if delivery.is_echo {
-            return echo(self.id, from);
-        }
 
         let current = attempts.len() - 1;
         let age = delivery.age.min(current);
@@ -208,7 +199,6 @@ impl Proposer {
             Query::None => Vec::new(),
             Query::Quorum => vec![quorum(id, total)],
             Query::Accept => vec![accept(id, own, total)],
-            Query::QuorumAndAccept => vec![quorum(id, total), accept(id, own, total)],
         }
     }
 

@@ -1,46 +1,44 @@
 //! The model of a single acceptor.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use ex12_protocol::{Number, Proposal, Reply, Response, Script, Step, Vote, proposal_under};
 use judge::{Case, Violation};
 
 use super::{Mismatch, mismatch};
 
-/// A rule that a check can enforce. All but the last two accept a needless refusal, which is safe.
+/// The rule that a check enforces.
 #[derive(Clone, Copy, PartialEq)]
 pub enum Rule {
-    /// A promise is for the requested number, which is not below the binding number.
+    /// A promise is for the requested number, which is not below an earlier promise.
     SafePromise,
-    /// An acceptance is for the offered number, which is not below the binding number.
+    /// An acceptance is for the offered number, which is not below a promise.
     SafeAcceptance,
-    /// A promise reports the last accepted proposal.
+    /// A promise reports the highest accepted proposal.
     Report,
-    /// A lower number gets a `Nack` with that number and the binding number.
+    /// A lower number gets a `Nack` with the promised number.
     Nack,
-    /// A higher number is promised.
-    PromiseIfHigher,
-    /// A proposal gets `Rejected` if it is below the binding number, and otherwise `Accepted`.
-    ExactVote,
+    /// The highest number so far is promised, and then accepted.
+    Consent,
 }
 
-/// Returns the property that every acceptor obeys `rules`.
-pub fn obeys(rules: &'static [Rule]) -> impl Fn(&Case<'_, Script>) -> Result<(), Violation> {
-    move |case| check_script(case, rules)
+/// Returns the property that every acceptor obeys `rule`.
+pub fn obeys(rule: Rule) -> impl Fn(&Case<'_, Script>) -> Result<(), Violation> {
+    move |case| check_script(case, rule)
 }
 
-fn check_script(case: &Case<'_, Script>, rules: &[Rule]) -> Result<(), Violation> {
+fn check_script(case: &Case<'_, Script>, rule: Rule) -> Result<(), Violation> {
     let mut models = BTreeMap::<u64, Model>::new();
     for (at, step, response) in case.steps() {
         match (step, response) {
             (&Step::receive_prepare { id, number }, &Response::receive_prepare(reply)) => {
                 let model = models.entry(id).or_default();
-                model.check_reply(rules, number, reply).map_err(|wrong| wrong.at(at))?;
+                model.check_reply(rule, number, reply).map_err(|wrong| wrong.at(at))?;
                 model.record_reply(number, reply);
             }
             (&Step::receive_accept { id, number }, &Response::receive_accept(vote)) => {
                 let model = models.entry(id).or_default();
-                model.check_vote(rules, number, vote).map_err(|wrong| wrong.at(at))?;
+                model.check_vote(rule, number, vote).map_err(|wrong| wrong.at(at))?;
                 model.record_vote(proposal_under(number), vote);
             }
             _ => {}
@@ -51,92 +49,72 @@ fn check_script(case: &Case<'_, Script>, rules: &[Rule]) -> Result<(), Violation
 
 /// The state of an acceptor, as its own answers imply.
 #[derive(Default)]
-pub(super) struct Model {
-    /// The highest number that the acceptor has promised or accepted.
-    pub binding: Option<Number>,
-    pub accepted: Option<Proposal>,
+struct Model {
+    /// The highest number in any message to the acceptor.
+    seen: Option<Number>,
+    /// The highest number that the acceptor has promised.
+    promised: Option<Number>,
+    accepted: BTreeSet<Proposal>,
 }
 
 impl Model {
-    /// Returns whether `number` is below the binding number, so that the acceptor must refuse it.
-    pub fn must_refuse(&self, number: Number) -> bool {
-        Some(number) < self.binding
+    /// Checks the reply to a `Prepare` for `asked`. A repeated `Prepare` may get either reply.
+    fn check_reply(&self, rule: Rule, asked: Number, reply: Reply) -> Result<(), Mismatch> {
+        let is_lower = Some(asked) < self.promised;
+        // A design may count rounds from 1.
+        let must_promise = Some(asked) > self.seen && asked.round > 0;
+
+        let expected = match (rule, reply) {
+            (Rule::Report, Reply::Promise { accepted, .. }) => return self.check_report(asked, accepted),
+            (Rule::Nack, Reply::Nack { seen, .. }) if Some(seen) == self.promised => return Ok(()),
+            (Rule::SafePromise, Reply::Promise { .. }) | (Rule::Nack, _) if is_lower => {
+                format!("a Nack with the highest promised number, {:?}", self.promised)
+            }
+            (Rule::SafePromise, Reply::Promise { number, .. }) if number != asked => format!("a Promise for {asked:?}"),
+            (Rule::Consent, Reply::Nack { .. } | Reply::WrongKind) if must_promise => "a Promise".to_owned(),
+            _ => return Ok(()),
+        };
+        mismatch(expected, format!("{reply:?}"))
     }
 
-    /// Checks the reply to a `Prepare` for `asked`. The binding number itself may get a `Promise`
-    /// or a `Nack`.
-    fn check_reply(&self, rules: &[Rule], asked: Number, reply: Reply) -> Result<(), Mismatch> {
-        let binding = self.binding;
-        let is_higher = Some(asked) > binding;
+    /// Checks the `report` in a promise for `asked`. "Paxos Made Simple" (section 2.2) asks for
+    /// the highest accepted proposal, and also for the highest below `asked`. Both are safe.
+    fn check_report(&self, asked: Number, report: Option<Proposal>) -> Result<(), Mismatch> {
+        let highest = self.accepted.last();
+        let highest_below = self.accepted.iter().rfind(|proposal| proposal.number < asked);
 
-        if let Reply::Promise { number, accepted } = reply {
-            if rules.contains(&Rule::SafePromise) && self.must_refuse(asked) {
-                return mismatch(
-                    format!("a Nack, because the highest promised number is {binding:?}"),
-                    "a Promise",
-                );
-            }
-            if rules.contains(&Rule::SafePromise) && number != asked {
-                return mismatch(format!("a Promise for {asked:?}"), format!("a Promise for {number:?}"));
-            }
-            if rules.contains(&Rule::Report) && accepted != self.accepted {
-                return mismatch(
-                    format!("accepted: {:?}", self.accepted),
-                    format!("accepted: {accepted:?}"),
-                );
-            }
-        } else if rules.contains(&Rule::PromiseIfHigher) && is_higher {
-            return mismatch("a Promise", format!("{reply:?}"));
+        if report.as_ref() == highest || report.as_ref() == highest_below {
+            return Ok(());
         }
-
-        if rules.contains(&Rule::Nack) && !is_higher {
-            return self.check_refusal(asked, reply);
-        }
-        Ok(())
-    }
-
-    /// Checks the `Nack` for `asked`, which is at most the binding number.
-    fn check_refusal(&self, asked: Number, reply: Reply) -> Result<(), Mismatch> {
-        let binding = self.binding;
-        match reply {
-            Reply::Nack { number, seen } if number == asked && Some(seen) == binding => Ok(()),
-            Reply::Nack { number, seen } => mismatch(
-                format!("a Nack for {asked:?} with the highest promised number, {binding:?}"),
-                format!("a Nack for {number:?} with {seen:?}"),
-            ),
-            _ if self.must_refuse(asked) => mismatch("a Nack", format!("{reply:?}")),
-            _ => Ok(()),
-        }
+        mismatch(format!("accepted: {highest:?}"), format!("accepted: {report:?}"))
     }
 
     /// Checks the answer to an `Accept` under the number `offered`.
-    fn check_vote(&self, rules: &[Rule], offered: Number, vote: Vote) -> Result<(), Mismatch> {
-        let expected = if self.must_refuse(offered) {
-            Vote::Rejected
-        } else {
-            Vote::Accepted(offered)
+    fn check_vote(&self, rule: Rule, offered: Number, vote: Vote) -> Result<(), Mismatch> {
+        let is_repeated = self.accepted.contains(&proposal_under(offered));
+        let must_accept = Some(offered) == self.promised && self.promised == self.seen && !is_repeated;
+        let must_reject = Some(offered) < self.promised && !is_repeated;
+
+        let expected = match (rule, vote) {
+            (Rule::SafeAcceptance, Vote::Accepted(_)) if must_reject => Vote::Rejected,
+            (Rule::SafeAcceptance, Vote::Accepted(number)) if number != offered => Vote::Accepted(offered),
+            (Rule::Consent, Vote::Rejected | Vote::WrongKind) if must_accept => Vote::Accepted(offered),
+            _ => return Ok(()),
         };
-
-        let is_acceptance = matches!(vote, Vote::Accepted(_));
-        let is_checked = rules.contains(&Rule::ExactVote) || (is_acceptance && rules.contains(&Rule::SafeAcceptance));
-        if is_checked && vote != expected {
-            return mismatch(format!("{expected:?}"), format!("{vote:?}"));
-        }
-        Ok(())
+        mismatch(format!("{expected:?}"), format!("{vote:?}"))
     }
 
-    /// Records the reply to a `Prepare` for `asked`. Only a promise binds the acceptor.
-    pub fn record_reply(&mut self, asked: Number, reply: Reply) {
+    fn record_reply(&mut self, asked: Number, reply: Reply) {
+        self.seen = self.seen.max(Some(asked));
         if matches!(reply, Reply::Promise { .. }) {
-            self.binding = self.binding.max(Some(asked));
+            self.promised = self.promised.max(Some(asked));
         }
     }
 
-    /// Records the answer to an `Accept`. An acceptance that is not allowed changes nothing.
-    pub fn record_vote(&mut self, offered: Proposal, vote: Vote) {
-        if matches!(vote, Vote::Accepted(_)) && !self.must_refuse(offered.number) {
-            self.binding = Some(offered.number);
-            self.accepted = Some(offered);
+    fn record_vote(&mut self, offered: Proposal, vote: Vote) {
+        self.seen = self.seen.max(Some(offered.number));
+        if matches!(vote, Vote::Accepted(_)) {
+            self.accepted.insert(offered);
         }
     }
 }

@@ -10,10 +10,12 @@ use super::Acceptors;
 /// The rule that a check enforces.
 #[derive(Clone, Copy)]
 pub enum Rule {
-    /// Only a majority chooses, and only one proposed value. Every refusal is safe.
-    Safe,
-    /// Every answer is one that the statement allows.
-    Exact,
+    /// Only one value is chosen, and that value was proposed.
+    Agreement,
+    /// Only a majority chooses.
+    Majority,
+    /// A majority chooses. Afterwards another value may get `Conflict`.
+    Termination,
 }
 
 /// Returns the property that the instance obeys `rule`.
@@ -41,7 +43,7 @@ fn check_script(case: &Case<'_, Script>, rule: Rule) -> Result<(), Violation> {
             (&Step::fail { acceptor }, _) => model.acceptors.stop(acceptor),
             (&Step::propose { value_id }, &Response::propose(decision)) => {
                 model.proposed.insert(value_id);
-                if !model.allows(rule, value_id, decision) {
+                if !model.allows(rule, decision) {
                     return Err(model.violation(at, value_id, decision));
                 }
                 if let Decision::Chosen(chosen) = decision {
@@ -69,24 +71,18 @@ impl Model {
         }
     }
 
-    /// Returns whether `rule` allows `decision` as the answer to a proposal of `value_id`.
-    fn allows(&self, rule: Rule, value_id: ValueId, decision: Decision) -> bool {
+    /// Returns whether `rule` allows `decision` as the answer to a proposal.
+    fn allows(&self, rule: Rule, decision: Decision) -> bool {
+        let is_majority_up = self.acceptors.is_majority_up();
         match (rule, decision) {
-            (Rule::Safe, Decision::Chosen(chosen)) => self.may_choose(chosen),
-            (Rule::Safe, _) => true,
-            (Rule::Exact, Decision::Chosen(chosen)) => {
-                self.may_choose(chosen) && chosen == self.chosen.unwrap_or(value_id)
-            }
-            (Rule::Exact, Decision::NoQuorum) => !self.acceptors.is_majority_up(),
-            (Rule::Exact, Decision::Conflict(_)) => false,
-        }
-    }
-
-    /// Returns whether the answer `Chosen(value_id)` preserves agreement and validity.
-    fn may_choose(&self, value_id: ValueId) -> bool {
-        match self.chosen {
-            Some(first) => value_id == first,
-            None => self.acceptors.is_majority_up() && self.proposed.contains(&value_id),
+            (Rule::Agreement, Decision::Chosen(value_id)) => match self.chosen {
+                Some(first) => value_id == first,
+                None => self.proposed.contains(&value_id),
+            },
+            (Rule::Majority, Decision::Chosen(_)) => is_majority_up || self.chosen.is_some(),
+            (Rule::Termination, Decision::NoQuorum) => !is_majority_up,
+            (Rule::Termination, Decision::Conflict(_)) => !is_majority_up || self.chosen.is_some(),
+            _ => true,
         }
     }
 

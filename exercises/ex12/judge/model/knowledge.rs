@@ -50,17 +50,8 @@ impl Knowledge {
     }
 
     /// Returns the highest proposal that a promise for the current proposal reports.
-    pub fn highest_report(&self) -> Option<Proposal> {
+    fn highest_report(&self) -> Option<Proposal> {
         self.promises.values().flatten().max().copied()
-    }
-
-    /// Returns the requirement that an unsafe `Accept` would break now.
-    pub fn requirement_of_offer(&self, total: usize) -> &'static str {
-        if self.has_quorum(total) {
-            "R7: an `Accept` has the current number, and the one value that the promises allow."
-        } else {
-            "R5: a proposer sends `Accept` only after a majority has promised its current proposal."
-        }
     }
 
     /// Checks that `offer`, which `accept` has returned for the value `own`, is safe.

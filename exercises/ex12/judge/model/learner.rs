@@ -71,11 +71,11 @@ impl Acceptances {
     }
 
     /// Returns the values of the chosen proposals. A correct run has at most one such value.
-    pub fn chosen_values(&self, total: usize) -> BTreeSet<ValueId> {
+    fn chosen_values(&self, total: usize) -> BTreeSet<ValueId> {
         self.chosen(total).iter().map(|proposal| proposal.value_id).collect()
     }
 
-    pub fn has_number_with_two_values(&self) -> bool {
+    fn has_number_with_two_values(&self) -> bool {
         let numbers = BTreeSet::from_iter(self.0.keys().map(|proposal| proposal.number));
         numbers.len() < self.0.len()
     }

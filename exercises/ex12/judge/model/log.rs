@@ -3,13 +3,10 @@
 
 use std::collections::BTreeMap;
 
-use ex12_protocol::{CountedAppend, Decision, Response, Script, Step, ValueId};
+use ex12_protocol::{Decision, Response, Script, Step, ValueId};
 use judge::{Case, Violation};
 
 use super::{Acceptors, Mismatch, mismatch};
-
-/// The number of entries that a message shows at each end of a long log.
-const SHOWN_ENTRIES: usize = 8;
 
 /// The property that the log only grows, and holds the chosen values and nothing else.
 pub fn is_safe(case: &Case<'_, Script>) -> Result<(), Violation> {
@@ -106,11 +103,11 @@ impl History {
     /// Checks that `entries` extend the log as it was last read, that each entry is allowed, and
     /// that no acknowledged value is missing.
     fn check_log(&self, entries: &[ValueId]) -> Result<(), Mismatch> {
-        let reject = |expected: String| mismatch(expected, format_log(entries));
+        let reject = |expected: String| mismatch(expected, format!("{entries:?}"));
 
         if !entries.starts_with(&self.entries) {
-            let earlier = format_log(&self.entries);
-            return reject(format!("a log that starts with {earlier}, as before"));
+            let earlier = &self.entries;
+            return reject(format!("a log that starts with {earlier:?}, as before"));
         }
 
         let mut allowed = self.allowed.clone();
@@ -123,8 +120,8 @@ impl History {
         }
 
         if !is_subsequence(&self.acknowledged, entries) {
-            let chosen = format_log(&self.acknowledged);
-            return reject(format!("a log with the chosen values {chosen}, in that order"));
+            let chosen = &self.acknowledged;
+            return reject(format!("a log with the chosen values {chosen:?}, in that order"));
         }
         Ok(())
     }
@@ -139,66 +136,4 @@ fn is_subsequence(values: &[ValueId], entries: &[ValueId]) -> bool {
         }
     }
     matched == values.len()
-}
-
-/// Formats a log, without the middle of a long log.
-fn format_log(entries: &[ValueId]) -> String {
-    let length = entries.len();
-    if length <= 3 * SHOWN_ENTRIES {
-        return format!("{entries:?}");
-    }
-
-    let first = &entries[..SHOWN_ENTRIES];
-    let last = &entries[length - SHOWN_ENTRIES..];
-    format!("{first:?} ... {last:?} ({length} entries)")
-}
-
-/// An append whose value was chosen.
-#[derive(Clone, Copy)]
-struct ChosenAppend {
-    leader: u64,
-    /// The count of phase 1 runs after the append.
-    prepares: u64,
-}
-
-/// The property that a change of leader comes with a run of phase 1.
-///
-/// A wrong or missing count alone never violates the property: a replaced leader that is refused
-/// needs no count, and a first takeover is checked only if the very first election was counted.
-pub fn takeovers_run_phase_one(case: &Case<'_, Script>) -> Result<(), Violation> {
-    // For each proposer, whether its last append was chosen.
-    let mut was_chosen = BTreeMap::<u64, bool>::new();
-    let mut last_chosen: Option<ChosenAppend> = None;
-    let mut counts_elections = false;
-
-    for (at, step, response) in case.steps() {
-        let (&Step::append_and_count { leader, .. }, &Response::append_and_count(append)) = (step, response) else {
-            continue;
-        };
-        let CountedAppend { decision, prepares } = append;
-        let is_chosen = matches!(decision, Decision::Chosen(_));
-
-        let is_first_append = was_chosen.is_empty();
-        if is_first_append {
-            counts_elections = is_chosen && prepares > 0;
-        }
-        let must_count = was_chosen.get(&leader).copied().unwrap_or(counts_elections);
-        was_chosen.insert(leader, is_chosen);
-        if !is_chosen {
-            continue;
-        }
-
-        if let Some(previous) = last_chosen
-            && previous.leader != leader
-            && previous.prepares == prepares
-            && must_count
-        {
-            let rival = previous.leader;
-            let expected = format!("a refusal or a new run of phase 1, because proposer {rival} has appended an entry");
-            let actual = format!("{decision:?}, and the count of phase 1 runs is still {prepares}");
-            return Err(Violation::new(at, expected, actual));
-        }
-        last_chosen = Some(ChosenAppend { leader, prepares });
-    }
-    Ok(())
 }

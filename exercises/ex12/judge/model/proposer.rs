@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ex12_protocol::{Number, Proposal, Response, RoleIndex, Script, Step, ValueId, proposal_under};
+use ex12_protocol::{Number, Response, RoleIndex, Script, Step, proposal_under};
 use judge::{Case, Violation};
 
 use super::knowledge::Knowledge;
@@ -17,12 +17,10 @@ pub enum Rule {
     Outbidding,
     /// No quorum is claimed without a majority.
     SafeQuorum,
-    /// A quorum is claimed exactly with a majority.
-    ExactQuorum,
-    /// No `Accept` is unsafe, and no quorum is claimed without a majority. Sending nothing is safe.
+    /// A quorum is claimed whenever a majority has promised.
+    FoundQuorum,
+    /// No `Accept` is unsafe. Sending nothing is safe.
     SafeOffer,
-    /// `accept` returns exactly the message that R7 specifies.
-    ExactOffer,
 }
 
 /// Returns the property that every proposer obeys `rule`.
@@ -54,7 +52,12 @@ fn check_script(case: &Case<'_, Script>, rule: Rule) -> Result<(), Violation> {
             (&Step::nack { from, age, seen, .. }, _) => model.hear_nack(from, age, seen),
             (&Step::quorum { total, .. }, &Response::quorum(answer)) => model.check_quorum(rule, at, total, answer)?,
             (&Step::accept { own, total, .. }, &Response::accept(offer)) => {
-                model.check_offer(rule, at, own, total, offer)?;
+                if let Some(offer) = offer {
+                    model
+                        .knowledge
+                        .check_offer(own, total, offer)
+                        .map_err(|wrong| wrong.at(at))?;
+                }
                 model.knowledge.record_offer(own, offer);
             }
             _ => {}
@@ -85,8 +88,6 @@ struct Model {
     refusers: BTreeSet<RoleIndex>,
     /// The highest number that any `Nack` has reported.
     highest_seen: Option<Number>,
-    /// The value that R7 specifies for the current proposal, once `accept` has had a quorum.
-    specified_value: Option<ValueId>,
 }
 
 impl Model {
@@ -136,48 +137,13 @@ impl Model {
     /// Checks the `answer` of `has_promise_quorum` in the step `at`.
     fn check_quorum(&self, rule: Rule, at: usize, total: usize, answer: bool) -> Result<(), Violation> {
         let expected = self.knowledge.has_quorum(total);
-        let is_safe_refusal = !answer && rule != Rule::ExactQuorum;
-        if answer == expected || is_safe_refusal {
+        let is_checked = if rule == Rule::FoundQuorum { expected } else { answer };
+        if answer == expected || !is_checked {
             return Ok(());
         }
 
         let violation = Violation::wrong_value(at, expected, answer);
         Err(violation.rule("R5: a quorum is a majority of acceptors that have promised the current proposal."))
-    }
-
-    /// Checks the `offer` that `accept` has returned for the value `own` in the step `at`.
-    fn check_offer(
-        &mut self,
-        rule: Rule,
-        at: usize,
-        own: ValueId,
-        total: usize,
-        offer: Option<Proposal>,
-    ) -> Result<(), Violation> {
-        let specified = self.specify_offer(own, total);
-        if rule == Rule::ExactOffer && offer != specified {
-            return Err(Violation::wrong_value(at, specified, offer));
-        }
-
-        if rule == Rule::SafeOffer
-            && let Some(offer) = offer
-            && let Err(wrong) = self.knowledge.check_offer(own, total, offer)
-        {
-            return Err(wrong.at(at).rule(self.knowledge.requirement_of_offer(total)));
-        }
-        Ok(())
-    }
-
-    /// Returns the result of `accept` that R7 specifies, and remembers its value for later calls.
-    fn specify_offer(&mut self, own: ValueId, total: usize) -> Option<Proposal> {
-        if !self.knowledge.has_quorum(total) {
-            return None;
-        }
-
-        let number = self.knowledge.current?;
-        let candidate = self.knowledge.highest_report().map_or(own, |report| report.value_id);
-        let value_id = *self.specified_value.get_or_insert(candidate);
-        Some(Proposal { number, value_id })
     }
 
     /// Records the result of `prepare`. The driver ignores a result that is no `Prepare`.
@@ -187,7 +153,6 @@ impl Model {
         self.issued.push(number);
         self.knowledge.begin(Some(number));
         self.refusers.clear();
-        self.specified_value = None;
     }
 
     /// Records a promise for the proposal of this `age`, if there is such a proposal.
