@@ -11,8 +11,8 @@ use ex24::{
     minimum_nodes_for_faults,
 };
 use ex24_protocol::{
-    BackupResponse, Certificate, ForgedView, Log, Logs, Message, Phase, ReplicaId, ReplicaSet, Replicas, RequestId,
-    Stage, TraitorMessage, Traitors, Vote, group_size, request, request_id, traitors_of,
+    BackupResponse, Certificate, Log, Logs, Message, Phase, ReplicaId, ReplicaSet, Replicas, RequestId, Stage,
+    TraitorMessage, Traitors, Vote, group_size, request, traitors_of,
 };
 use group::Group;
 use requests::Digests;
@@ -68,19 +68,11 @@ impl Replicas for Driver {
         PbftReplica::new(id, total).is_primary()
     }
 
-    fn complexity(&mut self, total: u32) -> String {
-        PbftReplica::new(0, total).message_complexity()
-    }
-
-    fn backup(&mut self, faults: u8) {
-        self.backup = Some(PbftReplica::new(1, group_size(traitors_of(faults))));
-    }
-
-    fn pre_prepare(&mut self, view: u64, seq: u64, request_id: RequestId, digest: RequestId) -> Option<BackupResponse> {
+    fn pre_prepare(&mut self, view: u64, seq: u64, request_id: RequestId) -> Option<BackupResponse> {
         let message = PbftMessage::PrePrepare {
             view,
             seq,
-            digest: self.digests.digest(digest),
+            digest: self.digests.digest(request_id),
             request: request(request_id),
         };
         let answer = self.backup().on_pre_prepare(&message)?;
@@ -100,10 +92,6 @@ impl Replicas for Driver {
 
     fn executed(&mut self) -> Log {
         requests::log(self.backup().executed())
-    }
-
-    fn leave(&mut self) {
-        self.backup().request_view_change();
     }
 
     fn new_replica(&mut self, id: u64, total: u32) {
@@ -156,23 +144,6 @@ impl Replicas for Driver {
         self.digests.decode_sorted(&sent)
     }
 
-    fn execute_many(&mut self, count: u16) {
-        for seq in 1..=u64::from(count) {
-            for (from, message) in requests::unanimous_round(seq) {
-                self.backup().receive(from, &message);
-            }
-        }
-    }
-
-    fn claimed_numbers(&mut self) -> Vec<u64> {
-        let dossier = self.backup().request_view_change();
-        let Some(PbftMessage::ViewChange { checkpoints, .. }) = dossier.first() else {
-            return Vec::new();
-        };
-
-        checkpoints.iter().map(|checkpoint| checkpoint.seq).collect()
-    }
-
     fn status(&mut self) -> (u64, bool) {
         (self.backup().view(), self.backup().is_primary())
     }
@@ -203,10 +174,6 @@ impl Replicas for Driver {
 
     fn suspect(&mut self, replica: ReplicaId) {
         self.group().suspect(replica);
-    }
-
-    fn forge_new_view(&mut self, view: u64, forgery: ForgedView) {
-        self.group().forge_new_view(view, forgery);
     }
 
     fn view(&mut self, replica: ReplicaId) -> u64 {
@@ -242,20 +209,7 @@ impl Replicas for Driver {
     ) -> Option<(Phase, u64, RequestId)> {
         let message = hotstuff_tendermint::message(phase, view, node, justify.as_ref());
         let vote = self.voter().process(message)?;
-        Some(hotstuff_tendermint::vote_fields(&vote))
-    }
-
-    fn lock(&mut self) -> Option<(u64, RequestId)> {
-        self.voter().locked_qc().map(hotstuff_tendermint::view_and_node)
-    }
-
-    fn prepared(&mut self) -> Option<(u64, RequestId)> {
-        self.voter().prepare_qc().map(hotstuff_tendermint::view_and_node)
-    }
-
-    fn decision(&mut self) -> Option<RequestId> {
-        let node: [u8; 32] = self.voter().decided()?;
-        Some(hotstuff_tendermint::node_id(node))
+        hotstuff_tendermint::vote_fields(&vote)
     }
 
     fn prevote(&mut self, request_id: RequestId, valid_round: Option<u32>) -> Option<RequestId> {
@@ -281,15 +235,5 @@ impl Replicas for Driver {
 
     fn stage(&mut self) -> Stage {
         hotstuff_tendermint::stage(&self.validator().phase())
-    }
-
-    fn locked(&mut self) -> Option<(RequestId, u32)> {
-        let (value, round) = self.validator().locked()?;
-        Some((request_id(value), round))
-    }
-
-    fn decisions(&mut self) -> Vec<RequestId> {
-        let values = self.validator().decisions();
-        values.iter().map(|value| request_id(value)).collect()
     }
 }

@@ -18,9 +18,6 @@ pub type ReplicaSet = u16;
 /// Identifies a request; see [`request`].
 pub type RequestId = u8;
 
-/// The first of the long requests.
-pub const LONG: RequestId = 200;
-
 /// As a digest: that of request 1 with its last bit flipped.
 pub const ALTERED: RequestId = RequestId::MAX - 2;
 
@@ -78,8 +75,6 @@ pub enum Message {
 pub enum Traitors {
     /// The first `f`, so the primary of view 0 too.
     First,
-    /// The `f` after replica 0: the primary of view 0 is honest, that of view 1 is not.
-    Second,
     /// The last `f`: the first primaries are honest.
     Last,
 }
@@ -89,7 +84,6 @@ impl Traitors {
     pub fn first(self, faults: u8) -> ReplicaId {
         match self {
             Self::First => 0,
-            Self::Second => 1,
             Self::Last => 2 * faults + 1,
         }
     }
@@ -130,26 +124,8 @@ pub enum TraitorMessage {
     Commit(Name, u64, u64, RequestId),
     /// A `Prepare` and a `Commit` for every proposal of an honest primary.
     Agree,
-    /// A `ViewChange`: name, new view, and a request that it claims as number 1 without a valid
-    /// proof.
-    ViewChange(Name, u64, Option<RequestId>),
-}
-
-/// The contents of a traitor's `NewView`.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub enum ForgedView {
-    /// With the view changes of all honest replicas, and nothing repeated.
-    Forgets,
-    /// With the view changes of all honest replicas, and this request as number 1.
-    Replaces(RequestId),
-    /// With nothing but its own view change.
-    Alone,
-    /// With its own view change, as often as a quorum needs.
-    Repeats,
-    /// With its own view change, and view changes of replicas that do not exist.
-    Invents,
-    /// With the honest dossiers for view 1, and request 1 as number 1.
-    Reuses,
+    /// A `ViewChange` for this view, which claims nothing.
+    ViewChange(u64),
 }
 
 /// A phase of HotStuff.
@@ -206,11 +182,10 @@ pub fn is_in_set(set: ReplicaSet, replica: ReplicaId) -> bool {
     set & (1 << replica) != 0
 }
 
-/// Returns the bytes of a request. From [`LONG`] on, they share a prefix of about 5,000 bytes.
+/// Returns the bytes of a request.
 pub fn request(request_id: RequestId) -> Vec<u8> {
     match request_id {
         EMPTY => Vec::new(),
-        LONG.. => format!("request {request_id:05000}").into_bytes(),
         _ => format!("request {request_id}").into_bytes(),
     }
 }
@@ -236,14 +211,10 @@ runner::protocol! {
         fn quorum(total: u32) -> u32 => "PbftReplica::new(0, {total}).quorum_size()";
         /// Whether a replica leads view 0.
         fn is_primary(id: u64, total: u32) -> bool => "PbftReplica::new({id}, {total}).is_primary()";
-        /// Returns the description of the message complexity.
-        fn complexity(total: u32) -> String => "PbftReplica::new(0, {total}).message_complexity()";
 
-        /// A new backup: replica 1 of a group of `3f + 1`. Without this step, of four.
-        fn backup(faults: u8) => { format!("let mut replica = PbftReplica::new(1, {});", group_size(traitors_of(*faults))) };
-        /// Delivers a `PrePrepare`, possibly with the digest of another request.
-        fn pre_prepare(view: u64, seq: u64, request_id: RequestId, digest: RequestId) -> Option<BackupResponse> => {
-            format!("replica.on_pre_prepare(&PrePrepare {{ view: {view}, seq: {seq}, digest: digest({}), request: {} }})", lines::request(*digest), lines::request(*request_id))
+        /// Delivers a `PrePrepare`.
+        fn pre_prepare(view: u64, seq: u64, request_id: RequestId) -> Option<BackupResponse> => {
+            format!("replica.on_pre_prepare(&PrePrepare {{ view: {view}, seq: {seq}, digest: digest({}), request: {} }})", lines::request(*request_id), lines::request(*request_id))
         };
         /// Delivers a `Prepare`.
         fn prepare(vote: Vote) -> Option<BackupResponse> => { format!("replica.on_prepare(&Prepare {})", lines::vote(vote)) };
@@ -251,8 +222,6 @@ runner::protocol! {
         fn commit(vote: Vote) -> bool => { format!("replica.on_commit(&Commit {})", lines::vote(vote)) };
         /// Returns the executed requests.
         fn executed() -> Log => "replica.executed()";
-        /// Requests the next view, and discards the dossier.
-        fn leave() => "replica.request_view_change();";
         /// Replaces the single replica by any member of any group.
         fn new_replica(id: u64, total: u32) => "let mut replica = PbftReplica::new({id}, {total});";
         /// Proposes a request.
@@ -267,12 +236,6 @@ runner::protocol! {
         fn on_new_view(from: u64, view: u64, dossiers: Vec<Message>, pre_prepares: Vec<Message>) -> Vec<Message> => {
             format!("replica.on_new_view({from}, &NewView {{ view: {view}, pre_prepares: {pre_prepares:?}, view_changes: {dossiers:?} }})")
         };
-        /// Delivers `count` distinct requests of view 0 to a backup of a group of four, each with
-        /// the votes of all replicas.
-        fn execute_many(count: u16) =>
-            "// for each number in 1..={count}, replica receives a PrePrepare of view 0, and every Prepare and Commit";
-        /// Requests the next view, and returns the sequence numbers of the checkpoints.
-        fn claimed_numbers() -> Vec<u64> => "replica.request_view_change() // the numbers in its checkpoints";
         /// Returns the view and whether the replica is its primary.
         fn status() -> (u64, bool) => "(replica.view(), replica.is_primary())";
 
@@ -291,8 +254,6 @@ runner::protocol! {
         fn lie(traitor: ReplicaId, recipients: ReplicaSet, lie: TraitorMessage) -> Logs => { format!("// {}, to {}: {lie:?}", lines::traitor(*traitor), lines::names(*recipients)) };
         /// A replica asks for the next view.
         fn suspect(replica: ReplicaId) => "r{replica}.request_view_change(); // sent to all";
-        /// Broadcasts a forged `NewView`, if the primary of `view` is a traitor.
-        fn forge_new_view(view: u64, forgery: ForgedView) => "// the primary of view {view} is a traitor and sends a NewView with {forgery}";
         /// The view of a replica; 0 for a traitor.
         fn view(replica: ReplicaId) -> u64 => "r{replica}.view()";
 
@@ -313,12 +274,6 @@ runner::protocol! {
             let note = justify.as_ref().map_or("", lines::note_on_signatures);
             format!("voter.process(HotStuffMessage {{ phase: {phase:?}, view: {view}, node: hash({node}), justify: {justify:?}{note} }})")
         };
-        /// Returns the view and the node of the lock.
-        fn lock() -> Option<(u64, RequestId)> => "voter.locked_qc()";
-        /// Returns the view and the node of the latest `Prepare` certificate.
-        fn prepared() -> Option<(u64, RequestId)> => "voter.prepare_qc()";
-        /// Returns the decided node.
-        fn decision() -> Option<RequestId> => "voter.decided()";
 
         /// A replica of Tendermint prevotes.
         fn prevote(request_id: RequestId, valid_round: Option<u32>) -> Option<RequestId> => {
@@ -334,10 +289,6 @@ runner::protocol! {
         fn position() -> (u64, u32) => "(validator.height(), validator.round())";
         /// Returns the phase of the round.
         fn stage() -> Stage => "validator.phase()";
-        /// Returns the locked value and round.
-        fn locked() -> Option<(RequestId, u32)> => "validator.locked()";
-        /// Returns the decided values.
-        fn decisions() -> Vec<RequestId> => "validator.decisions()";
     }
     setup = defaults;
 }
@@ -347,7 +298,7 @@ fn defaults(script: &[Step]) -> Vec<String> {
     const SINGLE_REPLICAS: [&str; 4] = [
         "let mut replica = PbftReplica::new(1, 4);",
         "let mut votes = ViewChangeManager::new(3);",
-        "let mut voter = HotStuffReplica::new(1); // in a group of four",
+        "let mut voter = HotStuffReplica::new(1);",
         "let mut validator = TendermintReplica::new(1);",
     ];
 
@@ -404,19 +355,6 @@ impl fmt::Debug for Message {
     }
 }
 
-impl fmt::Display for ForgedView {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Forgets => f.write_str("all honest dossiers and no pre_prepares"),
-            Self::Replaces(request_id) => write!(f, "all honest dossiers and request {request_id} as number 1"),
-            Self::Alone => f.write_str("only its own empty dossier"),
-            Self::Repeats => f.write_str("2f + 1 copies of its own empty dossier"),
-            Self::Invents => f.write_str("empty dossiers of itself and of the non-members r200 to r205"),
-            Self::Reuses => f.write_str("the honest dossiers for view 1 and request 1 as number 1"),
-        }
-    }
-}
-
 impl fmt::Debug for Name {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
@@ -454,17 +392,13 @@ impl fmt::Debug for TraitorMessage {
                 )
             }
             Self::Agree => f.write_str("Prepare and Commit for every proposal so far"),
-            Self::ViewChange(name, view, None) => write!(f, "{name:?}, ViewChange to {view}, nothing prepared"),
-            Self::ViewChange(name, view, Some(request_id)) => write!(
-                f,
-                "{name:?}, ViewChange to {view}, claims without proof that number 1 is request {request_id}"
-            ),
+            Self::ViewChange(view) => write!(f, "ViewChange to {view}, nothing prepared"),
         }
     }
 }
 
 /// Renders steps for reports.
-pub mod lines {
+mod lines {
     use super::{Certificate, ReplicaId, ReplicaSet, RequestId, Traitors, Vote, group_size, is_in_set};
 
     /// Returns a request as a byte string literal.
@@ -473,7 +407,6 @@ pub mod lines {
             super::EMPTY => "b\"\"".to_owned(),
             super::ALTERED => "b\"request 1\" /* last bit of the digest flipped */".to_owned(),
             super::UNKNOWN => "unknown".to_owned(),
-            super::LONG.. => format!("b\"request 00..0{request_id}\" /* 5008 bytes */"),
             _ => format!("b\"request {request_id}\""),
         }
     }
@@ -483,7 +416,6 @@ pub mod lines {
         match request_id {
             super::EMPTY => "empty request".to_owned(),
             super::ALTERED | super::UNKNOWN => "no known request".to_owned(),
-            super::LONG.. => format!("long request {request_id}"),
             _ => format!("request {request_id}"),
         }
     }

@@ -3,9 +3,7 @@
 use std::rc::Rc;
 
 use ex24::{PbftMessage, PbftReplica};
-use ex24_protocol::{
-    ForgedView, Log, Logs, ReplicaId, ReplicaSet, RequestId, TraitorMessage, Traitors, is_in_set, request,
-};
+use ex24_protocol::{Log, Logs, ReplicaId, ReplicaSet, RequestId, TraitorMessage, Traitors, is_in_set, request};
 use runner::collections::VecMap;
 use runner::network::{Envelope, Network};
 
@@ -119,22 +117,9 @@ impl Group {
         self.changed_logs()
     }
 
-    /// Sends a forged `NewView` to all honest replicas, if the primary of `view` is a traitor.
-    pub(super) fn forge_new_view(&mut self, view: u64, forgery: ForgedView) {
-        let total = 3 * u64::from(self.faults) + 1;
-        let primary = (view % total) as ReplicaId;
-
-        if self.traitors.contains(self.faults, primary) {
-            let new_view = self.traitor(primary).new_view(view, forgery);
-            self.inject(primary, ReplicaSet::MAX, vec![Broadcast::Message(new_view)]);
-        }
-    }
-
     fn traitor(&mut self, id: ReplicaId) -> Traitor<'_> {
         Traitor {
             id: u64::from(id),
-            quorum: 2 * usize::from(self.faults) + 1,
-            controls_view_0: self.traitors.contains(self.faults, 0),
             digests: &mut self.digests,
             overheard: &self.broadcasts,
         }

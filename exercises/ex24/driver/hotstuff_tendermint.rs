@@ -38,19 +38,17 @@ pub(super) fn message(phase: Phase, view: u64, node: RequestId, justify: Option<
     }
 }
 
-/// Returns the phase, the view and the node of a vote.
-pub(super) fn vote_fields(vote: &HotStuffMessage) -> (Phase, u64, RequestId) {
+/// Returns the phase, the view and the node of a vote, or `None` for a message of another phase.
+pub(super) fn vote_fields(vote: &HotStuffMessage) -> Option<(Phase, u64, RequestId)> {
     let phase = match vote.phase {
         HotStuffPhase::Prepare => Phase::Prepare,
         HotStuffPhase::PreCommit => Phase::PreCommit,
         HotStuffPhase::Commit => Phase::Commit,
         HotStuffPhase::Decide => Phase::Decide,
+        #[allow(unreachable_patterns, reason = "a submission may add phases")]
+        _ => return None,
     };
-    (phase, vote.view, node_id(vote.node))
-}
-
-pub(super) fn view_and_node(certificate: &QuorumCertificate) -> (u64, RequestId) {
-    (certificate.view, node_id(certificate.node))
+    Some((phase, vote.view, node_id(vote.node)))
 }
 
 pub(super) fn stage(phase: &TendermintPhase) -> Stage {
@@ -71,7 +69,7 @@ fn hash(node: RequestId) -> [u8; 32] {
 }
 
 /// The inverse of [`hash`]. Returns [`UNKNOWN`] for bytes that are no node's hash.
-pub(super) fn node_id(bytes: [u8; 32]) -> RequestId {
+fn node_id(bytes: [u8; 32]) -> RequestId {
     let [.., node] = bytes;
     if bytes == hash(node) { node } else { UNKNOWN }
 }

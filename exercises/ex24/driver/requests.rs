@@ -169,44 +169,6 @@ impl Digests {
     }
 }
 
-/// Returns the messages with which a group of four executes a request as number `seq` of view 0,
-/// each with its signer. The request is none that a script can name.
-pub(super) fn unanimous_round(seq: u64) -> Vec<(u64, PbftMessage)> {
-    const PRIMARY: u64 = 0;
-    const GROUP_SIZE: u64 = 4;
-
-    let view = 0;
-    let request = format!("operation {seq}").into_bytes();
-    let digest = digest(&request);
-
-    let pre_prepare = PbftMessage::PrePrepare {
-        view,
-        seq,
-        digest,
-        request,
-    };
-    let mut messages = vec![(PRIMARY, pre_prepare)];
-    for replica_id in 0..GROUP_SIZE {
-        let prepare = PbftMessage::Prepare {
-            view,
-            seq,
-            digest,
-            replica_id,
-        };
-        messages.push((replica_id, prepare));
-    }
-    for replica_id in 0..GROUP_SIZE {
-        let commit = PbftMessage::Commit {
-            view,
-            seq,
-            digest,
-            replica_id,
-        };
-        messages.push((replica_id, commit));
-    }
-    messages
-}
-
 /// Converts an executed log, omitting empty requests.
 pub(super) fn log(executed: Vec<(u64, Vec<u8>)>) -> Log {
     let requests = executed.iter().map(|(seq, request)| (*seq, request_id(request)));

@@ -81,7 +81,7 @@ fn check_splits(property: &mut PropertyRunner<Script>, attack: fn(&Split) -> Vec
     property.require_progress(verdict, progress::group_executes())
 }
 
-/// R9: honest replicas agree even if the primary sends them different requests for one sequence
+/// R14: honest replicas agree even if the primary sends them different requests for one sequence
 /// number.
 pub fn replicas_agree_despite_an_equivocating_primary(property: &mut PropertyRunner<Script>) -> Verdict {
     check_splits(property, |split| {
@@ -90,7 +90,7 @@ pub fn replicas_agree_despite_an_equivocating_primary(property: &mut PropertyRun
     })
 }
 
-/// R4, R9: honest replicas agree even if the primary sends different requests with the same digest.
+/// R14: honest replicas agree even if the primary sends different requests with the same digest.
 pub fn replicas_agree_despite_a_reused_digest(property: &mut PropertyRunner<Script>) -> Verdict {
     check_splits(property, |split| {
         let votes = vote_for_all(split.faults, &[Name::Own], &[FIRST]);
@@ -98,7 +98,7 @@ pub fn replicas_agree_despite_a_reused_digest(property: &mut PropertyRunner<Scri
     })
 }
 
-/// R8, R9: `receive` ignores a vote whose `replica_id` is not its sender.
+/// R13, R14: `receive` ignores a vote whose `replica_id` is not its sender.
 pub fn votes_with_a_forged_sender_are_ignored(property: &mut PropertyRunner<Script>) -> Verdict {
     check_splits(property, |split| {
         let every_name: Vec<Name> = (0..=3 * split.faults).map(Name::Of).collect();
@@ -107,7 +107,7 @@ pub fn votes_with_a_forged_sender_are_ignored(property: &mut PropertyRunner<Scri
     })
 }
 
-/// R8, R9: `receive` ignores a `PrePrepare` that does not come from the primary.
+/// R13, R14: `receive` ignores a `PrePrepare` that does not come from the primary.
 pub fn pre_prepare_from_a_backup_is_ignored(property: &mut PropertyRunner<Script>) -> Verdict {
     let every_subset = 0..=set_of(&HONEST);
 

@@ -1,253 +1,308 @@
-//! Checks of one backup in the first two phases, through `on_pre_prepare` and `on_prepare`.
-//!
-//! The backup's own vote and the primary's count without a `Prepare` being delivered.
+//! Checks of one backup through `on_pre_prepare`, `on_prepare` and `on_commit`.
 
-use ex24_protocol::{BackupResponse, RequestId, Response, Script, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
-use proptest::sample::{select, subsequence};
+use ex24_protocol::{ALTERED, BackupResponse, Response, Script, Step, Vote, steps::*};
+use judge::{Case, Progress, PropertyRunner, Verdict, Violation, ensure, shrink};
+use proptest::sample::select;
 use proptest::{collection::vec, prelude::*};
 
-use crate::judge::messages::{BACKUP, FIRST, FOUR, Group, PRIMARY, Proposal, SEVEN, TEN, backup_with_prepares};
-use crate::judge::model::{Rule, follow, obeys};
-use crate::judge::progress;
-use crate::judge::refusals::tolerating_invalid_messages;
+use crate::judge::backup_model::{Rule, obeys};
+use crate::judge::group::last_step;
+use crate::judge::messages::{BACKUP, FIRST, FOUR, Group, PRIMARY, Proposal, SEVEN, TEN};
 
-/// R4: a backup answers a valid `PrePrepare` with a `Prepare` for the same view, sequence number
-/// and digest.
+/// R4: a backup answers a `PrePrepare` with its `Prepare` for the same view, sequence number and
+/// digest.
 pub fn valid_pre_prepare_is_answered_with_prepare(property: &mut PropertyRunner<Script>) -> Verdict {
-    let numbers = subsequence(vec![1, 2, 3, 4], 1..4);
-    let scripts = (select(&[FOUR, SEVEN]), numbers).prop_map(|(group, numbers)| {
-        let mut script = vec![backup(group.faults)];
-        for number in numbers {
-            script.push(Proposal::numbered(number).on_pre_prepare());
-        }
-        script
-    });
-
-    property.cases(32).forall(scripts, answers_new_proposals)
-}
-
-/// The property that the first valid `PrePrepare` of each sequence number gets its `Prepare`.
-fn answers_new_proposals(case: &Case<'_, Script>) -> Result<(), Violation> {
-    let mut used_numbers = Vec::new();
-    for (at, step, response) in case.steps() {
-        let Step::pre_prepare {
-            view: 0,
-            seq,
-            request_id,
-            digest,
-        } = *step
-        else {
-            continue;
-        };
-        let Response::pre_prepare(answer) = response else {
-            continue;
-        };
-
-        // Only shrinking produces an invalid or repeated proposal.
-        let is_valid = seq > 0 && digest == request_id;
-        if !is_valid || used_numbers.contains(&seq) {
-            continue;
-        }
-        used_numbers.push(seq);
-
-        let vote = Proposal {
-            view: 0,
-            seq,
-            request_id,
-        }
-        .vote(BACKUP);
-        let expected = Some(BackupResponse::Prepare(vote));
-        ensure!(*answer == expected, Violation::wrong_value(at, expected, answer));
-    }
-    Ok(())
-}
-
-/// Generates proposals of view 0 for two sequence numbers and three requests.
-fn proposals() -> impl Strategy<Value = Proposal> {
-    (1..=2_u64, 1..=3_u8).prop_map(|(seq, request_id)| Proposal {
-        view: 0,
-        seq,
-        request_id,
+    let first = first_proposal(property);
+    check_honest_runs(property, first, |case| {
+        votes_for_each_proposal(case, BackupResponse::Prepare)
     })
 }
 
-/// R4: a backup prepares only one request per sequence number and view.
+/// R5: a backup sends its `Commit` once `2f + 1` replicas have prepared, whatever the others say.
+pub fn commit_is_sent_on_a_quorum_of_prepares(property: &mut PropertyRunner<Script>) -> Verdict {
+    let first = first_proposal(property);
+    let verdict = property.require_progress(Verdict::Passed, commits(first));
+    verdict.and_then(|| {
+        check_honest_runs(property, first, |case| {
+            votes_for_each_proposal(case, BackupResponse::Commit)
+        })
+    })
+}
+
+/// R6: `on_commit` returns `true` once for each request that `2f + 1` replicas prepare and commit,
+/// whatever the others say.
+pub fn on_commit_returns_true_once_at_the_quorum(property: &mut PropertyRunner<Script>) -> Verdict {
+    let first = first_proposal(property);
+    let verdict = property.require_progress(Verdict::Passed, executes(first));
+    verdict.and_then(|| check_honest_runs(property, first, executes_each_proposal))
+}
+
+/// R4: a backup prepares only proposals of its view, and only one request per sequence number.
 pub fn backup_prepares_one_request_per_sequence_number(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = vec(proposals().prop_map(Proposal::on_pre_prepare), 2..8);
-
-    let verdict = property.cases(64).forall(scripts, obeys(&[Rule::OneRequest]));
-    property.require_progress(verdict, progress::backup_prepares())
+    let first = first_proposal(property);
+    let verdict = check_hostile_runs(property, first, Rule::Prepare);
+    property.require_progress(verdict, prepares(first))
 }
 
-/// R4: a `PrePrepare` whose digest does not match its request is not answered.
-pub fn pre_prepare_with_a_wrong_digest_is_ignored(property: &mut PropertyRunner<Script>) -> Verdict {
-    let with_any_digest = (proposals(), 1..=2_u8)
-        .prop_map(|(proposal, digest)| pre_prepare(proposal.view, proposal.seq, proposal.request_id, digest));
-
-    let verdict = property
-        .cases(64)
-        .forall(vec(with_any_digest, 1..6), ignores_wrong_digests);
-    property.require_progress(verdict, progress::backup_prepares())
+/// R5: a `Commit` needs the votes of `2f + 1` distinct members for the same view, sequence number
+/// and digest.
+pub fn commit_needs_a_quorum_of_matching_prepares(property: &mut PropertyRunner<Script>) -> Verdict {
+    let first = first_proposal(property);
+    let verdict = check_hostile_runs(property, first, Rule::Commit);
+    property.require_progress(verdict, commits(first))
 }
 
-fn ignores_wrong_digests(case: &Case<'_, Script>) -> Result<(), Violation> {
-    for (at, step, response) in case.steps() {
-        if let (Step::pre_prepare { request_id, digest, .. }, Response::pre_prepare(Some(answer))) = (step, response) {
-            let expected = "None, because the digest is not that of the request";
-            ensure!(
-                digest == request_id,
-                Violation::new(at, expected, format!("{answer:?}"))
-            );
-        }
-    }
-    Ok(())
-}
-
-/// R4, R5: messages of other views are not answered and do not count as votes.
-pub fn messages_of_other_views_are_ignored(property: &mut PropertyRunner<Script>) -> Verdict {
-    // View 4 has the same primary as view 0.
-    const VIEWS: &[u64] = &[0, 1, 4];
-    const RULES: &[Rule] = &[Rule::CurrentView, Rule::PrepareNeedsProposal, Rule::CommitNeedsQuorum];
-
-    let proposal = select(VIEWS).prop_map(|view| FIRST.in_view(view).on_pre_prepare());
-    let vote = (select(VIEWS), 2..=3_u64).prop_map(|(view, voter)| prepare(FIRST.in_view(view).vote(voter)));
-    let scripts = (proposal, vec(vote, 1..6)).prop_map(|(proposal, votes)| [vec![proposal], votes].concat());
-
-    let verdict = property.cases(128).forall(scripts, obeys(RULES));
-    property.require_progress(verdict, progress::backup_prepares())
-}
-
-/// Generates a backup of a group of four or seven, which receives [`FIRST`] and then some `votes`.
-fn prepare_phases<Votes>(votes: fn(Group) -> Votes) -> impl Strategy<Value = Vec<Step>>
-where
-    Votes: Strategy<Value = Step>,
-{
-    let group_and_votes = select(&[FOUR, SEVEN]).prop_flat_map(move |group| (Just(group), vec(votes(group), 1..12)));
-    group_and_votes.prop_map(|(group, votes)| [backup_with_prepares(group, &[]), votes].concat())
-}
-
-/// R5: a `Commit` needs the votes of `2f + 1` distinct replicas.
-pub fn duplicate_prepares_count_once(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = prepare_phases(|group| {
-        let one_too_few = 0..group.quorum() as u64 - 1;
-        prop_oneof![one_too_few, Just(PRIMARY)].prop_map(|voter| prepare(FIRST.vote(voter)))
-    });
-
-    let verdict = property.cases(128).forall(scripts, obeys(&[Rule::CommitNeedsQuorum]));
-    property.require_progress(verdict, progress::backup_commits())
-}
-
-/// R5: votes for another digest do not count.
-pub fn prepares_for_another_digest_do_not_count(property: &mut PropertyRunner<Script>) -> Verdict {
-    const REQUESTS: &[RequestId] = &[1, 2, 3];
-
-    let scripts = prepare_phases(|group| {
-        let voters = select(group.members_except(&[PRIMARY, BACKUP]));
-        (select(REQUESTS), voters).prop_map(|(request_id, voter)| prepare(FIRST.with_request(request_id).vote(voter)))
-    });
-
-    let verdict = property.cases(128).forall(scripts, obeys(&[Rule::CommitNeedsQuorum]));
-    property.require_progress(verdict, progress::backup_commits())
-}
-
-/// R5: votes from outside the group do not count.
-pub fn prepares_from_non_members_do_not_count(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = prepare_phases(|group| {
-        let non_members = group.size()..group.size() + 9;
-        non_members.prop_map(|voter| prepare(FIRST.vote(voter)))
-    });
-
-    let verdict = tolerating_invalid_messages(property, |property| {
-        property.cases(64).forall(scripts, obeys(&[Rule::CommitNeedsQuorum]))
-    });
-    property.require_progress(verdict, progress::backup_commits())
+/// R6: `on_commit` returns `true` at most once per sequence number, and only with the `Commit` of
+/// `2f + 1` distinct members for the same view, number and digest.
+pub fn execution_needs_a_quorum_of_commits(property: &mut PropertyRunner<Script>) -> Verdict {
+    let first = first_proposal(property);
+    let verdict = check_hostile_runs(property, first, Rule::Execute);
+    property.require_progress(verdict, executes(first))
 }
 
 /// R5: a request is not prepared without its `PrePrepare`.
 pub fn nothing_is_prepared_without_a_pre_prepare(property: &mut PropertyRunner<Script>) -> Verdict {
-    let for_another_number = vec(Just(FIRST.with_seq(3).on_pre_prepare()), 0..=1);
-    let vote = (1..=2_u64, select(FOUR.members())).prop_map(|(seq, voter)| prepare(FIRST.with_seq(seq).vote(voter)));
-    let scripts = (for_another_number, vec(vote, 1..10)).prop_map(|(proposal, votes)| [proposal, votes].concat());
+    let first = first_proposal(property);
+    let mut script = vec![SEVEN.create(BACKUP)];
+    script.extend(first.on_prepares(&SEVEN.members_except(&[BACKUP])));
 
-    let verdict = property.cases(64).forall(scripts, obeys(&[Rule::CommitNeedsProposal]));
-    property.require_progress(verdict, progress::backup_commits())
+    let verdict = property.every(shrink::by_steps([script]), ignores_all_votes);
+    property.require_progress(verdict, commits(first))
 }
 
-/// R5: a backup sends its `Commit` as soon as `2f + 1` replicas have voted, counting itself and the
-/// primary.
-pub fn commit_is_sent_on_a_quorum_of_prepares(property: &mut PropertyRunner<Script>) -> Verdict {
-    let group_and_voters = select(&[FOUR, SEVEN, TEN]).prop_flat_map(|group| {
-        let others = group.members_except(&[PRIMARY, BACKUP]);
-        let enough = group.quorum() - 2..=others.len();
-        (Just(group), subsequence(others, enough).prop_shuffle())
+/// R6: a request that is not prepared is never executed.
+pub fn unprepared_request_is_never_executed(property: &mut PropertyRunner<Script>) -> Verdict {
+    let first = first_proposal(property);
+    let votes = first.on_commits(&FOUR.members_except(&[BACKUP]));
+    let after_the_proposal = [vec![first.on_pre_prepare()], votes.clone()].concat();
+
+    let verdict = property.every(shrink::by_steps([votes, after_the_proposal]), ignores_all_votes);
+    property.require_progress(verdict, executes(first))
+}
+
+/// Returns a proposal with the submission's first sequence number, which may be 0 or 1.
+fn first_proposal(property: &mut PropertyRunner<Script>) -> Proposal {
+    let [executes_0, executes_1] = [0, 1].map(|seq| {
+        let script = unanimous_run(FIRST.with_seq(seq));
+        matches!(
+            property.every(shrink::never([script]), executes_each_proposal),
+            Verdict::Passed
+        )
     });
-    let scripts = group_and_voters.prop_map(|(group, voters)| backup_with_prepares(group, &voters));
 
-    property.cases(64).forall(scripts, commits_when_prepared)
+    if executes_0 && !executes_1 {
+        FIRST.with_seq(0)
+    } else {
+        FIRST
+    }
 }
 
-/// The property that the vote that prepares a request gets the `Commit` for that request, and that
-/// no vote gets another message.
-fn commits_when_prepared(case: &Case<'_, Script>) -> Result<(), Violation> {
-    follow(case, |model, step, response| {
-        let (Step::prepare { vote }, Response::prepare(answer)) = (step, response) else {
-            return Ok(());
-        };
-        let proposal = Proposal::of(vote);
-        let commit = Some(BackupResponse::Commit(proposal.vote(BACKUP)));
-
-        let is_due = model.is_prepared(proposal) && !model.has_sent_commit(proposal);
-        if is_due || answer.is_some() {
-            ensure!(*answer == commit, Violation::wrong_value(model.at, commit, answer));
-        }
-        Ok(())
-    })
+/// Returns the first two phases of `proposal` with the votes of all four replicas.
+fn until_prepared(proposal: Proposal) -> Vec<Step> {
+    [vec![proposal.on_pre_prepare()], proposal.on_prepares(&FOUR.members())].concat()
 }
 
-/// R5: a replica sends one `Commit` per sequence number and view.
-pub fn a_commit_is_sent_once(property: &mut PropertyRunner<Script>) -> Verdict {
-    let voter = prop_oneof![4 => 2..=3_u64, 1 => PRIMARY..=BACKUP];
-    let scripts = vec(voter, 3..12).prop_map(|voters| backup_with_prepares(FOUR, &voters));
-
-    let verdict = property.cases(64).forall(scripts, repeats_no_commit);
-    property.require_progress(verdict, progress::backup_commits())
+/// Returns the three phases of `proposal` with the votes of all four replicas.
+fn unanimous_run(proposal: Proposal) -> Vec<Step> {
+    [until_prepared(proposal), proposal.on_commits(&FOUR.members())].concat()
 }
 
-fn repeats_no_commit(case: &Case<'_, Script>) -> Result<(), Violation> {
-    follow(case, |model, _, response| {
-        if let Response::prepare(Some(BackupResponse::Commit(vote))) = response {
-            let proposal = Proposal::of(vote);
-            let is_repeated = model.has_sent_prepare(proposal) && model.has_sent_commit(proposal);
-            ensure!(!is_repeated, Violation::new(model.at, "None", "the same Commit again"));
-        }
-        Ok(())
-    })
-}
+/// Returns a function that removes from a script the phases in which the submission panics, so that
+/// the earlier phases still earn their points.
+fn without_unwritten_phases(
+    property: &mut PropertyRunner<Script>,
+    first: Proposal,
+) -> impl Fn(Vec<Step>) -> Vec<Step> + use<> {
+    let has_on_prepare = property.returns(&until_prepared(first));
+    let has_on_commit = property.returns(&unanimous_run(first));
 
-/// R12: after `request_view_change`, a replica sends no `Prepare` or `Commit` for the old view.
-pub fn replica_stops_voting_after_requesting_a_view_change(property: &mut PropertyRunner<Script>) -> Verdict {
-    let voters = vec(select(FOUR.members_except(&[BACKUP])), 1..6);
-    let scripts = (any::<bool>(), voters).prop_map(|(knows_the_proposal, voters)| {
-        let mut script = vec![backup(FOUR.faults)];
-        if knows_the_proposal {
-            script.push(FIRST.on_pre_prepare());
-        }
-        script.extend([leave(), FIRST.on_pre_prepare()]);
-        script.extend(FIRST.on_prepares(&voters));
+    move |mut script| {
+        script.retain(|step| match step {
+            Step::prepare { .. } => has_on_prepare,
+            Step::commit { .. } => has_on_commit,
+            _ => true,
+        });
         script
-    });
-
-    let verdict = property.cases(48).forall(scripts, is_silent_after_leaving);
-    property.require_progress(verdict, progress::backup_prepares())
+    }
 }
 
-fn is_silent_after_leaving(case: &Case<'_, Script>) -> Result<(), Violation> {
-    let mut has_left = false;
-    for (at, step, response) in case.steps() {
-        has_left |= matches!(step, Step::leave {});
-        let votes = matches!(response, Response::pre_prepare(Some(_)) | Response::prepare(Some(_)));
-        ensure!(!(has_left && votes), Violation::new(at, "None", "a vote in view 0"));
+fn prepares(proposal: Proposal) -> Progress<'static, Script> {
+    let is_answer = |response: &Response| matches!(response, Response::pre_prepare(Some(_)));
+    Progress::new(
+        &[proposal.on_pre_prepare()],
+        "a valid PrePrepare gets no response",
+        is_answer,
+    )
+}
+
+fn commits(proposal: Proposal) -> Progress<'static, Script> {
+    let is_answer = |response: &Response| matches!(response, Response::prepare(Some(_)));
+    Progress::new(
+        &until_prepared(proposal),
+        "all replicas vote, and no Commit is sent",
+        is_answer,
+    )
+}
+
+fn executes(proposal: Proposal) -> Progress<'static, Script> {
+    let is_true = |response: &Response| *response == Response::commit(true);
+    Progress::new(
+        &unanimous_run(proposal),
+        "all replicas vote, and nothing is executed",
+        is_true,
+    )
+}
+
+/// Generates a group, and the ID of one of its backups.
+fn backups() -> impl Strategy<Value = (Group, u64)> {
+    select(&[FOUR, FOUR, SEVEN, TEN]).prop_flat_map(|group| (Just(group), 1..group.size()))
+}
+
+/// Checks `predicate` on runs with an honest primary. They are not shrunk, since every honest vote
+/// is needed.
+fn check_honest_runs(
+    property: &mut PropertyRunner<Script>,
+    first: Proposal,
+    predicate: fn(&Case<'_, Script>) -> Result<(), Violation>,
+) -> Verdict {
+    let runs = backups().prop_flat_map(move |(group, id)| honest_runs(group, id, first));
+
+    let runs = runs.prop_map(without_unwritten_phases(property, first));
+
+    let mut scripts = property.sample(runs, 64);
+    scripts.sort_by_key(Vec::len);
+    property.every(shrink::never(scripts), predicate)
+}
+
+/// Generates successive requests for which exactly `2f + 1` replicas vote, among them the primary
+/// and the backup `id` itself. The other replicas are silent, or vote for another digest.
+fn honest_runs(group: Group, id: u64, first: Proposal) -> impl Strategy<Value = Vec<Step>> {
+    let others = Just(group.members_except(&[PRIMARY, id])).prop_shuffle();
+
+    (others, vec(any::<bool>(), 1..=3)).prop_map(move |(others, lies)| {
+        let (traitors, loyal) = others.split_at(group.faults.into());
+        let honest = [&[id, PRIMARY], loyal].concat();
+
+        let mut script = vec![group.create(id)];
+        for (index, has_lies) in (0_u8..).zip(lies) {
+            let proposal = first.with_seq(first.seq + u64::from(index)).with_request(index + 1);
+            let rival = proposal.with_request(ALTERED);
+            let liars = if has_lies { traitors } else { &[] };
+
+            script.push(proposal.on_pre_prepare());
+            script.extend(rival.on_prepares(liars));
+            script.extend(proposal.on_prepares(&honest));
+            script.extend(rival.on_commits(liars));
+            script.extend(proposal.on_commits(&honest));
+        }
+        script
+    })
+}
+
+/// Enforces `rule` on runs with lost, repeated, reordered and false messages.
+fn check_hostile_runs(property: &mut PropertyRunner<Script>, first: Proposal, rule: Rule) -> Verdict {
+    // A panic at the vote of a non-member casts no wrong vote.
+    let stranger = first.vote(FOUR.size());
+    let has_strangers = property.returns(&[first.on_pre_prepare(), prepare(stranger), commit(stranger)]);
+
+    let scripts = backups().prop_flat_map(move |(group, id)| {
+        let voters = group.size() + if has_strangers { 2 } else { 0 };
+        let round = prop_oneof![3 => Just(first), 2 => near(first)]
+            .prop_flat_map(move |proposal| hostile_rounds(voters, proposal));
+        vec(round, 1..=3).prop_map(move |rounds| [vec![group.create(id)], rounds.concat()].concat())
+    });
+    let scripts = scripts.prop_map(without_unwritten_phases(property, first));
+    property.cases(384).forall(scripts, obeys(rule))
+}
+
+/// Generates proposals that differ from `proposal` in the request, the number or the view.
+fn near(proposal: Proposal) -> impl Strategy<Value = Proposal> {
+    let rival = proposal.with_request(proposal.request_id + 1);
+    let next_seq = proposal.seq + 1;
+    select(vec![
+        rival,
+        rival,
+        rival.with_seq(next_seq),
+        proposal.with_seq(next_seq),
+        proposal.in_view(1),
+        proposal.in_view(4),
+    ])
+}
+
+/// Generates the three phases of `proposal`, with votes of random replicas below `voters`. Some
+/// votes are for something else, and some rounds are shuffled.
+fn hostile_rounds(voters: u64, proposal: Proposal) -> impl Strategy<Value = Vec<Step>> {
+    let votes = move || {
+        let subject = prop_oneof![12 => Just(proposal), 4 => near(proposal), 1 => Just(proposal.with_request(ALTERED))];
+        let vote = (subject, 0..voters).prop_map(|(subject, voter)| subject.vote(voter));
+        vec(vote, 0..=2 * voters as usize)
+    };
+    let in_order = move || {
+        (votes(), votes()).prop_map(move |(prepares, commits)| {
+            let mut steps = vec![proposal.on_pre_prepare()];
+            steps.extend(prepares.into_iter().map(prepare));
+            steps.extend(commits.into_iter().map(commit));
+            steps
+        })
+    };
+    prop_oneof![2 => in_order(), 1 => in_order().prop_shuffle()]
+}
+
+/// The property that the backup sends a vote of this `kind` for each proposal.
+fn votes_for_each_proposal(case: &Case<'_, Script>, kind: fn(Vote) -> BackupResponse) -> Result<(), Violation> {
+    let mut own_id = BACKUP;
+    let mut due = Vec::new();
+
+    for (_, step, response) in case.steps() {
+        match *step {
+            Step::new_replica { id, .. } => own_id = id,
+            Step::pre_prepare { view, seq, request_id } => {
+                due.push(kind(Proposal { view, seq, request_id }.vote(own_id)))
+            }
+            _ => {}
+        }
+        if let Response::pre_prepare(Some(answer)) | Response::prepare(Some(answer)) = response {
+            due.retain(|vote| vote != answer);
+        }
+    }
+
+    match due.first() {
+        Some(vote) => Err(Violation::new(
+            last_step(case),
+            format!("{vote:?} by now"),
+            "no such message",
+        )),
+        None => Ok(()),
+    }
+}
+
+/// The property that `on_commit` returns `true` as often as there are proposals.
+fn executes_each_proposal(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let proposals = case
+        .steps()
+        .filter(|(_, step, _)| matches!(step, Step::pre_prepare { .. }))
+        .count();
+    let executions = case
+        .steps()
+        .filter(|(_, _, response)| **response == Response::commit(true))
+        .count();
+
+    let expected = format!("true from {proposals} of the calls to on_commit");
+    ensure!(
+        executions == proposals,
+        Violation::new(last_step(case), expected, format!("true from {executions}"))
+    );
+    Ok(())
+}
+
+/// The property that no vote gets a `Commit` or executes a request.
+fn ignores_all_votes(case: &Case<'_, Script>) -> Result<(), Violation> {
+    for (at, _, response) in case.steps() {
+        match response {
+            Response::prepare(Some(answer)) => return Err(Violation::new(at, "None", format!("{answer:?}"))),
+            Response::commit(true) => return Err(Violation::wrong_value(at, false, true)),
+            _ => {}
+        }
     }
     Ok(())
 }

@@ -1,22 +1,12 @@
-//! Compares one PBFT replica with the reference on the fixed scripts. Unlike the critical checks,
+//! Compares one PBFT replica with the reference on the fixed scripts. Unlike the safety checks,
 //! these checks also reject a missing action.
 
-use ex24_protocol::{Message, Response, Script, Step};
+use ex24_protocol::{Message, Response, Script};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure, shrink};
 
-use crate::judge::messages::BACKUP;
-use crate::judge::scenarios::{invalid_view_changes, normal_case, view_changes};
+use crate::judge::scenarios::{invalid_view_changes, view_changes};
 
-/// R8, R4, R10: a replica proposes, prepares, commits and executes exactly when the messages that
-/// it has received allow it.
-pub fn replica_completes_pre_prepare_prepare_and_commit(property: &mut PropertyRunner<Script>) -> Verdict {
-    let mut scripts = normal_case::scripts();
-    scripts.push(normal_case::window_does_not_slide());
-
-    property.every(shrink::never(scripts), acts_like_the_reference)
-}
-
-/// R13, R12: a replica requests successive views, enters one exactly when it has a valid quorum of
+/// R17, R16: a replica requests successive views, enters one exactly when it has a valid quorum of
 /// dossiers, and continues after the requests carried over.
 pub fn a_view_change_completes(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = [
@@ -30,22 +20,12 @@ pub fn a_view_change_completes(property: &mut PropertyRunner<Script>) -> Verdict
 
 /// Compares each response with the reference's, except where the statement leaves a choice.
 fn acts_like_the_reference(case: &Case<'_, Script>) -> Result<(), Violation> {
-    let mut own_id = BACKUP;
-    for (at, step, actual) in case.steps() {
-        match (step, &case.expected()[at], actual) {
-            (Step::new_replica { id, .. }, ..) => own_id = *id,
-            // The response of a primary to its own proposal is unspecified.
-            (
-                Step::receive {
-                    from,
-                    message: Message::PrePrepare(..),
-                },
-                ..,
-            ) if *from == own_id => {}
-            (_, Response::request_view_change(expected), Response::request_view_change(actual)) => {
+    for (at, _, actual) in case.steps() {
+        match (&case.expected()[at], actual) {
+            (Response::request_view_change(expected), Response::request_view_change(actual)) => {
                 check_dossier(at, expected, actual)?;
             }
-            (_, expected, _) => ensure!(expected == actual, case.wrong_response(at)),
+            (expected, _) => ensure!(expected == actual, case.wrong_response(at)),
         }
     }
     Ok(())

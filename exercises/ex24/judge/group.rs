@@ -119,7 +119,7 @@ fn empty_logs(faults: u8, traitors: Traitors) -> BTreeMap<ReplicaId, Log> {
     honest.map(|replica| (replica, Log::new())).collect()
 }
 
-fn last_step(case: &Case<'_, Script>) -> usize {
+pub fn last_step(case: &Case<'_, Script>) -> usize {
     case.steps().count().saturating_sub(1)
 }
 

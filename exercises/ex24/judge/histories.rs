@@ -1,4 +1,4 @@
-//! Generates the histories of one PBFT replica, the *subject*, for the critical checks.
+//! Generates the histories of one PBFT replica, the *subject*.
 //!
 //! A history plays the rest of the group. In each view, some messages of the three phases are lost,
 //! late, repeated or forged. The model decides which answers the messages justify.

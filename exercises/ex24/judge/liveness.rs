@@ -12,7 +12,7 @@ use crate::judge::traitors::{ALL, HONEST, traitor_sends};
 /// The IDs under which a traitor votes: those of the group of four, and some others.
 const FORGED_IDS: Range<ReplicaId> = 0..9;
 
-/// R10: all honest replicas execute an honest primary's requests although `f` replicas are silent.
+/// R15: all honest replicas execute an honest primary's requests although `f` replicas are silent.
 pub fn requests_execute_despite_f_silent_replicas(property: &mut PropertyRunner<Script>) -> Verdict {
     let optional_delivery = vec(Just(deliver_all()), 0..=1);
     let scripts = (1..=2_u8, vec(optional_delivery, 1..=4)).prop_map(|(faults, batches)| {
@@ -26,7 +26,7 @@ pub fn requests_execute_despite_f_silent_replicas(property: &mut PropertyRunner<
         .forall(with_suffix(scripts, &[deliver_all()]), follow_the_primary)
 }
 
-/// R8, R10: requests are executed even if votes arrive before the `PrePrepare`.
+/// R13, R15: requests are executed even if votes arrive before the `PrePrepare`.
 pub fn requests_execute_despite_reordered_messages(property: &mut PropertyRunner<Script>) -> Verdict {
     let one_link = (select(&HONEST), select(&HONEST)).prop_map(|(from, to)| deliver(from, to));
     let scripts = requests_among(one_link);
@@ -36,7 +36,7 @@ pub fn requests_execute_despite_reordered_messages(property: &mut PropertyRunner
         .forall(with_suffix(scripts, &[deliver_all()]), follow_the_primary)
 }
 
-/// R6, R10: each request is executed once even if messages are duplicated.
+/// R15: each request is executed once even if messages are duplicated.
 pub fn requests_execute_once_despite_duplicate_messages(property: &mut PropertyRunner<Script>) -> Verdict {
     let duplicates = (select(&HONEST), select(&HONEST)).prop_map(|(from, to)| replay(from, to));
     let scripts = requests_among(prop_oneof![3 => duplicates, 1 => Just(deliver_all())]);
@@ -47,8 +47,8 @@ pub fn requests_execute_once_despite_duplicate_messages(property: &mut PropertyR
         .forall(with_suffix(scripts, &ending), follow_the_primary)
 }
 
-/// R10, R9: an honest primary's requests are executed even if a traitor votes for others, under any
-/// ID.
+/// R15, R14: an honest primary's requests are executed even if a traitor votes for others, under
+/// any ID.
 pub fn requests_execute_despite_byzantine_votes(property: &mut PropertyRunner<Script>) -> Verdict {
     let kind = select(&[TraitorMessage::Prepare, TraitorMessage::Commit]);
     let name = prop_oneof![Just(Name::Own), FORGED_IDS.prop_map(Name::Of)];

@@ -4,10 +4,8 @@ use ex24_protocol::{Message, RequestId, Step, Vote, steps::*};
 
 /// The primary of view 0.
 pub const PRIMARY: u64 = 0;
-/// The replica that the step `backup` creates.
+/// The replica of a script that creates none.
 pub const BACKUP: u64 = 1;
-/// An ID outside every group of the scripts.
-pub const NON_MEMBER: u64 = 200;
 
 /// A group of `3f + 1` replicas.
 #[derive(Debug, Clone, Copy)]
@@ -19,8 +17,6 @@ pub struct Group {
 pub const FOUR: Group = Group { faults: 1 };
 pub const SEVEN: Group = Group { faults: 2 };
 pub const TEN: Group = Group { faults: 3 };
-/// A group with more replicas than a `u64` has bits.
-pub const HUNDRED: Group = Group { faults: 33 };
 
 impl Group {
     pub fn size(self) -> u64 {
@@ -168,7 +164,7 @@ impl Proposal {
 
     /// Returns the step that passes this proposal to `on_pre_prepare`.
     pub fn on_pre_prepare(self) -> Step {
-        pre_prepare(self.view, self.seq, self.request_id, self.request_id)
+        pre_prepare(self.view, self.seq, self.request_id)
     }
 
     /// Returns steps that pass a vote of each of the `voters` to `on_prepare`.
@@ -189,12 +185,4 @@ pub fn pre_prepares(view: u64, requests: &[RequestId]) -> Vec<Message> {
         messages.push(Proposal { view, seq, request_id }.pre_prepare());
     }
     messages
-}
-
-/// Returns steps in which a new backup of `group` receives the proposal [`FIRST`], and then a
-/// `Prepare` of each of the `voters`.
-pub fn backup_with_prepares(group: Group, voters: &[u64]) -> Vec<Step> {
-    let mut steps = vec![backup(group.faults), FIRST.on_pre_prepare()];
-    steps.extend(FIRST.on_prepares(voters));
-    steps
 }

@@ -9,21 +9,20 @@ mod view_change;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ex24_protocol::{BackupResponse, EMPTY, Message, RequestId, Response, Script, Step, traitors_of};
-use judge::{Case, Violation};
+use ex24_protocol::{EMPTY, Message, RequestId, Response, Step};
 
-use crate::judge::messages::{BACKUP, FOUR, Group, Proposal};
+use crate::judge::messages::{Group, Proposal};
 use evidence::Evidence;
-pub use rules::{Rule, obeys};
+pub use rules::is_safe;
 use view_change::Dossier;
 
 /// The requests that a view carries over, by sequence number.
 type Carried = BTreeMap<u64, RequestId>;
 
 /// The messages that one replica has received and sent.
-pub struct Model {
+struct Model {
     /// The index of the step being checked.
-    pub at: usize,
+    at: usize,
     id: u64,
     group: Group,
     /// The valid proposals and votes that the replica has seen, also within dossiers.
@@ -38,21 +37,6 @@ pub struct Model {
     supported: BTreeSet<Proposal>,
     sent_prepares: BTreeSet<Proposal>,
     sent_commits: BTreeSet<Proposal>,
-}
-
-/// Checks `predicate` on each step. The model then knows the step, but not yet the response.
-pub fn follow(
-    case: &Case<'_, Script>,
-    mut predicate: impl FnMut(&Model, &Step, &Response) -> Result<(), Violation>,
-) -> Result<(), Violation> {
-    let mut model = Model::new(BACKUP, FOUR);
-    for (at, step, response) in case.steps() {
-        model.record_step(step);
-        model.at = at;
-        predicate(&model, step, response)?;
-        model.record_response(response);
-    }
-    Ok(())
 }
 
 impl Model {
@@ -71,14 +55,6 @@ impl Model {
         }
     }
 
-    pub fn has_sent_prepare(&self, proposal: Proposal) -> bool {
-        self.sent_prepares.contains(&proposal)
-    }
-
-    pub fn has_sent_commit(&self, proposal: Proposal) -> bool {
-        self.sent_commits.contains(&proposal)
-    }
-
     /// Counts the prepare votes for `proposal`, including those of the primary and the replica.
     fn prepare_votes(&self, proposal: Proposal) -> usize {
         let mut voters = self.evidence.prepare_voters(proposal);
@@ -87,12 +63,12 @@ impl Model {
     }
 
     /// Returns whether the replica has seen `proposal` and a quorum of prepare votes.
-    pub fn is_prepared(&self, proposal: Proposal) -> bool {
+    fn is_prepared(&self, proposal: Proposal) -> bool {
         self.evidence.has_proposal(proposal) && self.prepare_votes(proposal) >= self.group.quorum()
     }
 
     /// Returns whether `proposal` is prepared and has a quorum of commit votes.
-    pub fn is_committed(&self, proposal: Proposal) -> bool {
+    fn is_committed(&self, proposal: Proposal) -> bool {
         self.is_prepared(proposal) && self.evidence.commit_votes(proposal) >= self.group.quorum()
     }
 
@@ -104,7 +80,7 @@ impl Model {
     }
 
     /// Returns the committed requests up to the first gap, in order and without empty requests.
-    pub fn executable(&self) -> Vec<RequestId> {
+    fn executable(&self) -> Vec<RequestId> {
         let mut requests = Vec::new();
         let mut seq = 1;
         while let Some(&request_id) = self.committed_requests(seq).first() {
@@ -119,28 +95,10 @@ impl Model {
     /// Records the messages that `step` delivers.
     fn record_step(&mut self, step: &Step) {
         match step {
-            Step::backup { faults } => {
-                *self = Self::new(
-                    BACKUP,
-                    Group {
-                        faults: traitors_of(*faults),
-                    },
-                )
-            }
             Step::new_replica { id, total } => {
                 let faults = total.saturating_sub(1) / 3;
                 *self = Self::new(*id, Group { faults: faults as u8 });
             }
-            Step::pre_prepare {
-                view,
-                seq,
-                request_id,
-                digest,
-            } => {
-                self.learn(&Message::PrePrepare(*view, *seq, *request_id, *digest));
-            }
-            Step::prepare { vote } => self.learn(&Message::Prepare(*vote)),
-            Step::commit { vote } => self.learn(&Message::Commit(*vote)),
             Step::receive { from, message } if *from == self.signer(message) => self.learn(message),
             Step::on_view_change { from, dossier } => self.record_dossier(*from, dossier),
             Step::on_new_view {
@@ -231,11 +189,6 @@ impl Model {
 /// Returns the proposals and votes that a replica broadcasts in `response`.
 fn sent_messages(response: &Response) -> Vec<Message> {
     match response {
-        Response::pre_prepare(Some(answer)) | Response::prepare(Some(answer)) => match *answer {
-            BackupResponse::Prepare(vote) => vec![Message::Prepare(vote)],
-            BackupResponse::Commit(vote) => vec![Message::Commit(vote)],
-            BackupResponse::Other => Vec::new(),
-        },
         Response::submit(Some(pre_prepare)) => vec![pre_prepare.clone()],
         Response::receive(sent) | Response::on_new_view(sent) | Response::on_view_change(Some((_, sent))) => {
             sent.clone()

@@ -2,54 +2,11 @@
 //!
 //! In each script every replica votes, so the script also succeeds if the quorum is too large.
 
-use ex24_protocol::{BackupResponse, Message, Response, Script, Traitors, steps::*};
+use ex24_protocol::{Message, Response, Script, Traitors, steps::*};
 use judge::Progress;
 
-use crate::judge::messages::{FIRST, FOUR, PRIMARY, backup_with_prepares};
+use crate::judge::messages::{FIRST, FOUR, PRIMARY};
 use crate::judge::traitors::{ALL, traitor_proposes, traitor_votes};
-
-/// Requires that a backup answers a valid `PrePrepare`.
-pub fn backup_prepares() -> Progress<'static, Script> {
-    Progress::new(
-        &[FIRST.on_pre_prepare()],
-        "a valid PrePrepare gets no response",
-        |response| matches!(response, Response::pre_prepare(Some(BackupResponse::Prepare(_)))),
-    )
-}
-
-/// Requires that a backup sends a `Commit`.
-pub fn backup_commits() -> Progress<'static, Script> {
-    let script = backup_with_prepares(FOUR, &FOUR.members());
-
-    Progress::new(
-        &script,
-        "no Commit is sent although all replicas have voted",
-        |response| matches!(response, Response::prepare(Some(_))),
-    )
-}
-
-/// Requires that `on_commit` returns `true`.
-pub fn on_commit_returns_true() -> Progress<'static, Script> {
-    let mut script = backup_with_prepares(FOUR, &FOUR.members());
-    script.extend(FIRST.on_commits(&FOUR.members()));
-
-    let complaint = "on_commit never returns true although all replicas have committed";
-    Progress::new(&script, complaint, |response| *response == Response::commit(true))
-}
-
-/// Requires that `executed` returns a request.
-pub fn backup_executes() -> Progress<'static, Script> {
-    let mut script = backup_with_prepares(FOUR, &FOUR.members());
-    script.extend(FIRST.on_commits(&FOUR.members()));
-    script.push(executed());
-
-    let complaint = "the request is not executed although all replicas have committed it";
-    Progress::new(
-        &script,
-        complaint,
-        |response| matches!(response, Response::executed(log) if !log.is_empty()),
-    )
-}
 
 /// Requires that some replica executes the request of a traitor that follows the protocol.
 pub fn group_executes() -> Progress<'static, Script> {

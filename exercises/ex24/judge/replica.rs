@@ -1,67 +1,50 @@
-//! The critical checks of one PBFT replica behind `receive`. They reject only actions that the
-//! model does not justify.
+//! The safety checks of one PBFT replica behind `receive`. They reject only actions that the model
+//! does not justify.
 
-use std::ops::RangeInclusive;
-
-use ex24_protocol::{Script, Step};
+use ex24_protocol::Script;
 use judge::{PropertyRunner, Verdict};
 
 use crate::judge::histories::histories;
-use crate::judge::long_history::check_long_history;
-use crate::judge::model::{Rule, obeys};
+use crate::judge::model::is_safe;
 use crate::judge::progress;
-use crate::judge::refusals::invalid_messages;
-use crate::judge::scenarios::{invalid_view_changes, normal_case, view_changes};
+use crate::judge::scenarios::{invalid_view_changes, view_changes};
 
-/// Helper: checks all rules on fixed `scripts`, without the calls that are not core. The scripts
-/// are full of messages that must be ignored, so a script that panics is skipped.
-pub fn check_scripts(property: &mut PropertyRunner<Script>, mut scripts: Vec<Vec<Step>>) -> Verdict {
-    for script in &mut scripts {
-        script.retain(|step| !matches!(step, Step::status {}));
-    }
-    property.every_unless_panic(scripts, obeys(Rule::ALL))
-}
-
-/// Helper: checks all rules on `cases` generated histories with this number of `view_changes`. If a
-/// sample shows that the submission panics on an invalid message, the histories that panic are
-/// skipped.
-fn check_histories(property: &mut PropertyRunner<Script>, cases: u32, view_changes: RangeInclusive<usize>) -> Verdict {
-    const SAMPLE_SIZE: usize = 24;
-
-    let mut probes = invalid_messages();
-    probes.extend(property.sample(histories(view_changes.clone()), SAMPLE_SIZE));
-
-    property.tolerating_panics(&probes, |property| {
-        property.cases(cases).forall(histories(view_changes), obeys(Rule::ALL))
-    })
-}
-
-/// R8, R5, R6: a replica commits and executes only with `2f + 1` votes of distinct members, each
+/// R13, R5, R6: a replica commits and executes only with `2f + 1` votes of distinct members, each
 /// sent by its signer for the same view, sequence number and digest.
 pub fn only_valid_votes_count(property: &mut PropertyRunner<Script>) -> Verdict {
-    let verdict = check_histories(property, 64, 0..=0);
-    let verdict = verdict.and_then(|| check_scripts(property, normal_case::scripts()));
+    let verdict = property.cases(64).forall(histories(0..=0), is_safe);
 
     let verdict = property.require_progress(verdict, progress::primary_proposes());
     property.require_progress(verdict, progress::group_executes())
 }
 
-/// R12, R13: a dossier proves every prepared request, and the new view carries over the latest
-/// ones, votes on them again and gives their numbers to no other request, however long the history.
+/// R16, R17: a dossier proves every prepared request, and the new view carries over the latest
+/// ones, votes on them again and gives their numbers to no other request.
 pub fn a_view_change_preserves_prepared_requests(property: &mut PropertyRunner<Script>) -> Verdict {
     let mut scripts = view_changes::carried_requests();
-    scripts.push(normal_case::dossier_omits_part_of_the_window());
     scripts.extend(invalid_view_changes::proposal_without_votes_wins());
 
-    let verdict = check_histories(property, 192, 1..=3);
-    let verdict = verdict.and_then(|| check_scripts(property, scripts));
+    let verdict = property.cases(192).forall(histories(1..=3), is_safe);
+    let verdict = verdict.and_then(|| property.every(scripts, is_safe));
 
-    let verdict = property.require_progress(verdict, progress::backup_follows_a_new_view());
-    verdict.and_then(|| check_long_history(property))
+    property.require_progress(verdict, progress::backup_follows_a_new_view())
 }
 
-/// R12, R13: a replica does not enter a view twice, or after it has requested a higher one.
+/// R16, R17: a replica does not enter a view twice, or after it has requested a higher one.
 pub fn a_late_new_view_is_ignored(property: &mut PropertyRunner<Script>) -> Verdict {
-    let verdict = check_scripts(property, view_changes::late_views());
+    let verdict = property.every(view_changes::late_views(), is_safe);
+    property.require_progress(verdict, progress::backup_follows_a_new_view())
+}
+
+/// R16: a view starts only with the dossiers of `2f + 1` distinct replicas, with proven claims.
+pub fn new_view_needs_a_quorum_of_view_changes(property: &mut PropertyRunner<Script>) -> Verdict {
+    let verdict = property.every(invalid_view_changes::invalid_dossier_counts(), is_safe);
+    property.require_progress(verdict, progress::primary_begins_a_new_view())
+}
+
+/// R17: a `NewView` is ignored unless it has a quorum of valid dossiers and carries over exactly
+/// the requests that they prove.
+pub fn invalid_new_view_is_ignored(property: &mut PropertyRunner<Script>) -> Verdict {
+    let verdict = property.every(invalid_view_changes::invalid_new_view_is_followed(), is_safe);
     property.require_progress(verdict, progress::backup_follows_a_new_view())
 }

@@ -23,7 +23,7 @@ pub struct Conflict {
     pub winner: RequestId,
 }
 
-/// R13: a new view repeats the request that was prepared in the highest view.
+/// R17: a new view repeats the request that was prepared in the highest view.
 pub fn new_view_reproposes_the_latest_prepared_request(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = all_conflicts().into_iter().map(|conflict| conflict.script);
     let verdict = property.every(shrink::never(scripts), agree);

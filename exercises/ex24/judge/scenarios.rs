@@ -5,7 +5,6 @@
 //! future view, and progress that depends on a replica that has voted twice.
 
 pub mod invalid_view_changes;
-pub mod normal_case;
 pub mod view_changes;
 
 use ex24_protocol::{Message, RequestId, Step, steps::*};

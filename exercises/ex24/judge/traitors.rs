@@ -62,6 +62,6 @@ pub fn change_view(replicas: &[ReplicaId]) -> Vec<Step> {
 /// once, while the honest dossiers are still under way.
 pub fn request_view_with_the_traitor(replicas: &[ReplicaId], view: u64) -> Vec<Step> {
     let mut steps: Vec<Step> = replicas.iter().copied().map(suspect).collect();
-    steps.push(traitor_sends(ALL, TraitorMessage::ViewChange(Name::Own, view, None)));
+    steps.push(traitor_sends(ALL, TraitorMessage::ViewChange(view)));
     steps
 }

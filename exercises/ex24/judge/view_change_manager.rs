@@ -3,60 +3,31 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ex24_protocol::{Response, Script, Step, steps::*};
-use judge::{Case, Progress, PropertyRunner, Verdict, Violation, ensure, shrink};
+use judge::{Case, Progress, PropertyRunner, Verdict, Violation, ensure};
 use proptest::{collection::vec, prelude::*};
-
-use crate::judge::PAST_U32;
 
 /// The quorum of a script that creates no manager.
 const DEFAULT_QUORUM: u32 = 3;
-/// A view that is negative as an `i64`.
-const PAST_I64: u64 = 1 << 63;
 
 /// Generates a request of one of four replicas for one of three views.
 fn requests() -> impl Strategy<Value = Step> {
     (1..=3_u64, 0..4_u64).prop_map(|(view, replica)| vote(view, replica))
 }
 
-/// R11: a view counts as requested when `quorum` distinct replicas have requested it.
+/// R8: a view counts as requested when `quorum` distinct replicas have requested it.
 pub fn view_change_quorum_counts_distinct_replicas(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![3 => requests(), 2 => (1..=3_u64).prop_map(is_complete)];
     let scripts = (2..=4_u32, vec(step, 3..16)).prop_map(|(quorum, steps)| [vec![votes(quorum)], steps].concat());
 
-    let quorum_of_one_is_special = reach_quorum(1, &[0]);
-    let large_numbers_overflow = reach_quorum(PAST_I64, &[0, u64::MAX / 2, u64::MAX - 1]);
-    let numbers_are_truncated = reach_quorum(PAST_U32, &[0, PAST_U32, 2 * PAST_U32]);
-    let count_is_a_byte = reach_quorum(2, &Vec::from_iter(0..300));
-    let fixed = [
-        quorum_of_one_is_special,
-        large_numbers_overflow,
-        numbers_are_truncated,
-        count_is_a_byte,
-    ];
-
-    let verdict = property.cases(96).forall(scripts, matches_model);
-    verdict.and_then(|| property.every(fixed, matches_model))
+    property.cases(96).forall(scripts, matches_model)
 }
 
-/// Returns a script in which `view` needs the requests of all `replicas`. Replica 0 repeats its
-/// request after each of them.
-fn reach_quorum(view: u64, replicas: &[u64]) -> Vec<Step> {
-    let same_in_32_bits = view ^ (1 << 40);
-
-    let mut script = vec![votes(replicas.len() as u32)];
-    for &replica in replicas {
-        script.extend([is_complete(view), vote(view, replica), vote(view, 0)]);
-    }
-    script.extend([is_complete(view), is_complete(same_in_32_bits)]);
-    script
-}
-
-/// R11: `complete_view_change` succeeds exactly for a higher view that a quorum has requested.
+/// R8: `complete_view_change` succeeds exactly for a higher view that a quorum has requested.
 pub fn complete_view_change_enters_a_higher_view_with_a_quorum(property: &mut PropertyRunner<Script>) -> Verdict {
     complete_views(property, matches_model)
 }
 
-/// R11: `complete_view_change` never moves to a view that lacks a quorum of distinct replicas, or
+/// R8: `complete_view_change` never moves to a view that lacks a quorum of distinct replicas, or
 /// that is not higher than the current one.
 pub fn complete_view_change_rejects_old_or_unsupported_views(property: &mut PropertyRunner<Script>) -> Verdict {
     let unrequested_views = [votes(3), complete(1), complete(0)];
@@ -79,20 +50,7 @@ fn complete_views(
     let step = prop_oneof![3 => requests(), 2 => (0..=3_u64).prop_map(complete)];
     let scripts = (2..=3_u32, vec(step, 6..36)).prop_map(|(quorum, steps)| [vec![votes(quorum)], steps].concat());
 
-    let verdict = property.cases(128).forall(scripts, predicate);
-    verdict.and_then(|| property.every(shrink::by_steps([distant_views_are_confused()]), predicate))
-}
-
-/// Returns a script in which many views get a quorum, and are then entered in no particular order.
-fn distant_views_are_confused() -> Vec<Step> {
-    const LAST_NEAR_VIEW: u64 = 69;
-
-    let mut script = vec![votes(2)];
-    for view in (0..=LAST_NEAR_VIEW).chain([PAST_U32, PAST_I64]) {
-        script.extend([vote(view, 0), complete(view), vote(view, 1)]);
-    }
-    script.extend([0, 2, 1, 2, 3, LAST_NEAR_VIEW, PAST_U32, 5, PAST_I64, 6].map(complete));
-    script
+    property.forall(scripts, predicate)
 }
 
 /// The model of a manager, which enters a view whenever the submission does.

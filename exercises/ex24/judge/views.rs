@@ -12,7 +12,7 @@ use crate::judge::traitors::{
     ALL, HONEST, change_view, request_view_with_the_traitor, set_of, traitor_proposes, traitor_sends,
 };
 
-/// R12: when the primary is silent, the next honest one gets requests executed.
+/// R16: when the primary is silent, the next honest one gets requests executed.
 pub fn a_new_primary_takes_over(property: &mut PropertyRunner<Script>) -> Verdict {
     let verdict = replace_silent_primaries(property, 1);
     verdict.and_then(|| replace_silent_primaries(property, 2))
@@ -83,7 +83,7 @@ fn interrupt_requests(
     verdict
 }
 
-/// R13: a request that an honest replica has executed keeps its sequence number in the new view.
+/// R17: a request that an honest replica has executed keeps its sequence number in the new view.
 pub fn executed_requests_survive_a_view_change(property: &mut PropertyRunner<Script>) -> Verdict {
     let verdict = interrupt_requests(property, 32, agree);
     property.require_progress(verdict, progress::group_executes())
@@ -94,7 +94,7 @@ fn require_execution(property: &mut PropertyRunner<Script>, script: &[Step], req
     property.every(shrink::never([script]), |case| all_execute(case, requests))
 }
 
-/// R13: after a view change, all honest replicas execute the requests carried over and new ones.
+/// R17: after a view change, all honest replicas execute the requests carried over and new ones.
 pub fn requests_complete_after_a_view_change(property: &mut PropertyRunner<Script>) -> Verdict {
     let mut verdict = interrupt_requests(property, 24, |case| all_execute(case, &[AFTERWARDS]));
     verdict = verdict.and_then(|| require_execution(property, &repeated_new_view_erases_votes(), &[AFTERWARDS]));
@@ -131,7 +131,7 @@ fn history_is_carried_in_part(requests: &[RequestId]) -> Vec<Step> {
     script
 }
 
-/// R13: a new view fills unused sequence numbers with the empty request, so later requests are
+/// R17: a new view fills unused sequence numbers with the empty request, so later requests are
 /// executed.
 pub fn new_view_fills_gaps_with_empty_requests(property: &mut PropertyRunner<Script>) -> Verdict {
     let after_gap = FIRST.with_seq(2);
@@ -147,7 +147,7 @@ pub fn new_view_fills_gaps_with_empty_requests(property: &mut PropertyRunner<Scr
     require_execution(property, &script, &[after_gap.request_id, AFTERWARDS])
 }
 
-/// R13, R9: honest replicas never execute different requests for one sequence number, across
+/// R17, R14: honest replicas never execute different requests for one sequence number, across
 /// several views.
 pub fn replicas_agree_across_several_view_changes(property: &mut PropertyRunner<Script>) -> Verdict {
     let views = (one_view(0), one_view(1), one_view(2));

@@ -33,7 +33,7 @@ pub fn minimum_nodes_for_faults(max_faults: u32) -> u32 {
 /// Returns the number of faulty replicas that a group of `total_nodes` tolerates.
 #[must_use]
 pub fn max_faults_for_nodes(total_nodes: u32) -> u32 {
-    total_nodes.saturating_sub(1) / 3
+    (total_nodes - 1) / 3
 }
 
 /// A consensus group with replica IDs `0..total`.
@@ -56,7 +56,7 @@ impl Group {
 
     /// Returns the primary of `view`. The role rotates round-robin.
     pub(crate) fn primary(self, view: u64) -> u64 {
-        view % u64::from(self.total.max(1))
+        view % u64::from(self.total)
     }
 
     pub(crate) fn contains(self, replica: u64) -> bool {

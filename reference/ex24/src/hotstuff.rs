@@ -57,8 +57,6 @@ pub struct HotStuffReplica {
     /// The view and proposal of the latest prepare vote. Prevents conflicting votes in one view.
     voted: Option<(u64, [u8; 32])>,
     pub(crate) locked_qc: Option<QuorumCertificate>,
-    pub(crate) prepare_qc: Option<QuorumCertificate>,
-    decided: Option<[u8; 32]>,
 }
 
 impl HotStuffReplica {
@@ -77,8 +75,6 @@ impl HotStuffReplica {
             view: 0,
             voted: None,
             locked_qc: None,
-            prepare_qc: None,
-            decided: None,
         }
     }
 
@@ -86,24 +82,6 @@ impl HotStuffReplica {
     #[must_use]
     pub fn message_complexity(&self) -> &'static str {
         "O(n) - linear complexity: votes go to the leader, and one certificate stands for all of them"
-    }
-
-    /// The certificate that it is locked on.
-    #[must_use]
-    pub fn locked_qc(&self) -> Option<&QuorumCertificate> {
-        self.locked_qc.as_ref()
-    }
-
-    /// Returns the latest prepare-phase certificate.
-    #[must_use]
-    pub fn prepare_qc(&self) -> Option<&QuorumCertificate> {
-        self.prepare_qc.as_ref()
-    }
-
-    /// Returns the hash of the decided proposal, if any.
-    #[must_use]
-    pub fn decided(&self) -> Option<[u8; 32]> {
-        self.decided
     }
 
     /// Handles a leader's message and returns a vote for the next phase. Returns `None` if the
@@ -121,7 +99,7 @@ impl HotStuffReplica {
                 HotStuffPhase::PreCommit
             }
             HotStuffPhase::PreCommit => {
-                self.prepare_qc = Some(self.certificate(&msg, HotStuffPhase::Prepare)?);
+                self.certificate(&msg, HotStuffPhase::Prepare)?;
                 HotStuffPhase::Commit
             }
             HotStuffPhase::Commit => {
@@ -129,11 +107,7 @@ impl HotStuffReplica {
                 self.locked_qc = Some(self.certificate(&msg, HotStuffPhase::PreCommit)?);
                 HotStuffPhase::Decide
             }
-            HotStuffPhase::Decide => {
-                let certificate = self.certificate(&msg, HotStuffPhase::Commit)?;
-                self.decided = Some(certificate.node);
-                return None;
-            }
+            HotStuffPhase::Decide => return None,
         };
         self.view = msg.view;
         Some(HotStuffMessage { phase: next, ..msg })

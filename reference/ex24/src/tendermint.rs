@@ -26,7 +26,6 @@ pub struct TendermintReplica {
     phase: TendermintPhase,
     pub(crate) locked_value: Option<Vec<u8>>,
     pub(crate) locked_round: Option<u32>,
-    decisions: Vec<Vec<u8>>,
 }
 
 impl TendermintReplica {
@@ -40,7 +39,6 @@ impl TendermintReplica {
             phase: TendermintPhase::Propose,
             locked_value: None,
             locked_round: None,
-            decisions: Vec::new(),
         }
     }
 
@@ -60,18 +58,6 @@ impl TendermintReplica {
     #[must_use]
     pub fn phase(&self) -> TendermintPhase {
         self.phase
-    }
-
-    /// Returns the locked value and the round in which it was locked.
-    #[must_use]
-    pub fn locked(&self) -> Option<(&[u8], u32)> {
-        self.locked_value.as_deref().zip(self.locked_round)
-    }
-
-    /// Returns the decided values, indexed by height.
-    #[must_use]
-    pub fn decisions(&self) -> &[Vec<u8>] {
-        &self.decisions
     }
 
     /// Returns the prevote for a proposal: its value, or `None` (nil) if the lock forbids it.
@@ -99,8 +85,7 @@ impl TendermintReplica {
 
     /// Decides a value that received `2f + 1` precommits, clears the lock and starts the next
     /// height.
-    pub fn commit(&mut self, value: Vec<u8>) {
-        self.decisions.push(value);
+    pub fn commit(&mut self, _value: Vec<u8>) {
         self.height += 1;
         self.round = 0;
         self.phase = TendermintPhase::Propose;

@@ -64,7 +64,6 @@ pub fn max_faults_for_nodes(total_nodes: u32) -> u32 {
 }
 
 /// A PBFT replica.
-#[derive(Debug)]
 pub struct PbftReplica {}
 
 impl PbftReplica {
@@ -84,30 +83,6 @@ impl PbftReplica {
     /// Returns the number of distinct replicas that must agree.
     #[must_use]
     pub fn quorum_size(&self) -> u32 {
-        todo!()
-    }
-
-    /// Returns the current view.
-    #[must_use]
-    pub fn view(&self) -> u64 {
-        todo!()
-    }
-
-    /// Returns the executed requests with their sequence numbers, in order.
-    #[must_use]
-    pub fn executed(&self) -> Vec<(u64, Vec<u8>)> {
-        todo!()
-    }
-
-    /// Assigns the next sequence number to a request, if this replica is the primary.
-    pub fn propose(&mut self, request: Vec<u8>) -> Option<PbftMessage> {
-        let _ = request;
-        todo!()
-    }
-
-    /// Handles a message signed by `from` and returns all messages to broadcast.
-    pub fn receive(&mut self, from: u64, msg: &PbftMessage) -> Vec<PbftMessage> {
-        let _ = (from, msg);
         todo!()
     }
 
@@ -134,28 +109,9 @@ impl PbftReplica {
     pub fn message_complexity(&self) -> String {
         todo!()
     }
-
-    /// Requests the next view and returns this replica's dossier.
-    pub fn request_view_change(&mut self) -> Vec<PbftMessage> {
-        todo!()
-    }
-
-    /// Handles a dossier. Returns the `NewView` if this replica is the primary of that view and has
-    /// a quorum.
-    pub fn on_view_change(&mut self, from: u64, dossier: &[PbftMessage]) -> Option<PbftMessage> {
-        let _ = (from, dossier);
-        todo!()
-    }
-
-    /// Handles a `NewView`. If it is valid, enters the view and returns the messages to broadcast.
-    pub fn on_new_view(&mut self, from: u64, msg: &PbftMessage) -> Vec<PbftMessage> {
-        let _ = (from, msg);
-        todo!()
-    }
 }
 
 /// Counts the replicas that request each view.
-#[derive(Debug)]
 pub struct ViewChangeManager {}
 
 impl ViewChangeManager {
@@ -189,7 +145,6 @@ impl ViewChangeManager {
 /// Outlines of two projects written in Rust.
 pub mod rust_bft {
     /// A Themis replica.
-    #[derive(Debug)]
     pub struct Themis {
         /// The ID of the replica.
         pub replica_id: u64,
@@ -207,7 +162,6 @@ pub mod rust_bft {
     }
 
     /// A Narwhal worker.
-    #[derive(Debug)]
     pub struct Narwhal {
         /// The ID of the worker.
         pub worker_id: u64,
@@ -228,5 +182,50 @@ pub mod rust_bft {
         pub fn description() -> &'static str {
             todo!()
         }
+    }
+}
+
+// Optional extensions. Unless your instructor asks for them, you may leave or delete what follows.
+impl PbftReplica {
+    /// Returns the current view.
+    #[must_use]
+    pub fn view(&self) -> u64 {
+        todo!()
+    }
+
+    /// Returns the executed requests with their sequence numbers, in order.
+    #[must_use]
+    pub fn executed(&self) -> Vec<(u64, Vec<u8>)> {
+        todo!()
+    }
+
+    /// Assigns the next sequence number to a request, if this replica is the primary.
+    pub fn propose(&mut self, request: Vec<u8>) -> Option<PbftMessage> {
+        let _ = request;
+        todo!()
+    }
+
+    /// Handles a message signed by `from` and returns all messages to broadcast.
+    pub fn receive(&mut self, from: u64, msg: &PbftMessage) -> Vec<PbftMessage> {
+        let _ = (from, msg);
+        todo!()
+    }
+
+    /// Requests the next view and returns this replica's dossier.
+    pub fn request_view_change(&mut self) -> Vec<PbftMessage> {
+        todo!()
+    }
+
+    /// Handles a dossier. Returns the `NewView` if this replica is the primary of that view and has
+    /// a quorum.
+    pub fn on_view_change(&mut self, from: u64, dossier: &[PbftMessage]) -> Option<PbftMessage> {
+        let _ = (from, dossier);
+        todo!()
+    }
+
+    /// Handles a `NewView`. If it is valid, enters the view and returns the messages to broadcast.
+    pub fn on_new_view(&mut self, from: u64, msg: &PbftMessage) -> Vec<PbftMessage> {
+        let _ = (from, msg);
+        todo!()
     }
 }

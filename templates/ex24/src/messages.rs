@@ -9,7 +9,7 @@ pub fn digest(request: &[u8]) -> [u8; 32] {
 }
 
 /// A request that a replica has prepared, as claimed in a view change.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone)]
 pub struct Checkpoint {
     /// Its number.
     pub seq: u64,
@@ -18,7 +18,7 @@ pub struct Checkpoint {
 }
 
 /// A message from a replica or a client.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone)]
 pub enum PbftMessage {
     /// A client's request.
     Request {

@@ -1,7 +1,7 @@
 //! The voting rules of HotStuff and Tendermint.
 
 /// The phases of a HotStuff view.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone)]
 pub enum HotStuffPhase {
     /// The leader proposes a node.
     Prepare,
@@ -40,21 +40,13 @@ pub struct HotStuffMessage {
 }
 
 /// A HotStuff replica.
-#[derive(Debug)]
 pub struct HotStuffReplica {}
 
 impl HotStuffReplica {
-    /// Creates a replica in a group of four.
+    /// Creates a replica that has not voted.
     #[must_use]
     pub fn new(id: u64) -> Self {
         let _ = id;
-        todo!()
-    }
-
-    /// Creates a replica of the group `0..total_nodes`.
-    #[must_use]
-    pub fn with_nodes(id: u64, total_nodes: u32) -> Self {
-        let _ = (id, total_nodes);
         todo!()
     }
 
@@ -69,28 +61,10 @@ impl HotStuffReplica {
         let _ = msg;
         todo!()
     }
-
-    /// Returns the last certificate received in `PreCommit`.
-    #[must_use]
-    pub fn prepare_qc(&self) -> Option<&QuorumCertificate> {
-        todo!()
-    }
-
-    /// Returns the certificate on which this replica is locked.
-    #[must_use]
-    pub fn locked_qc(&self) -> Option<&QuorumCertificate> {
-        todo!()
-    }
-
-    /// Returns the decided node.
-    #[must_use]
-    pub fn decided(&self) -> Option<[u8; 32]> {
-        todo!()
-    }
 }
 
 /// The phases of a Tendermint round.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone)]
 pub enum TendermintPhase {
     /// The replica is waiting for a proposal.
     Propose,
@@ -103,7 +77,6 @@ pub enum TendermintPhase {
 }
 
 /// A Tendermint replica.
-#[derive(Debug)]
 pub struct TendermintReplica {}
 
 impl TendermintReplica {
@@ -126,21 +99,32 @@ impl TendermintReplica {
         todo!()
     }
 
+    /// Moves to the next round.
+    pub fn advance_round(&mut self) {
+        todo!()
+    }
+
+    /// Records a decided value and moves to the next height.
+    pub fn commit(&mut self, value: Vec<u8>) {
+        let _ = value;
+        todo!()
+    }
+}
+
+// Optional extensions. Unless your instructor asks for them, you may leave or delete what follows.
+impl HotStuffReplica {
+    /// Creates a replica of the group `0..total_nodes`.
+    #[must_use]
+    pub fn with_nodes(id: u64, total_nodes: u32) -> Self {
+        let _ = (id, total_nodes);
+        todo!()
+    }
+}
+
+impl TendermintReplica {
     /// Returns the phase of the round.
     #[must_use]
     pub fn phase(&self) -> TendermintPhase {
-        todo!()
-    }
-
-    /// Returns the locked value and the round in which it was locked.
-    #[must_use]
-    pub fn locked(&self) -> Option<(&[u8], u32)> {
-        todo!()
-    }
-
-    /// Returns the decided values, one per height.
-    #[must_use]
-    pub fn decisions(&self) -> &[Vec<u8>] {
         todo!()
     }
 
@@ -153,17 +137,6 @@ impl TendermintReplica {
 
     /// Records that a value has a quorum of prevotes in this round.
     pub fn on_polka(&mut self, value: Vec<u8>) {
-        let _ = value;
-        todo!()
-    }
-
-    /// Moves to the next round.
-    pub fn advance_round(&mut self) {
-        todo!()
-    }
-
-    /// Records a decided value and moves to the next height.
-    pub fn commit(&mut self, value: Vec<u8>) {
         let _ = value;
         todo!()
     }

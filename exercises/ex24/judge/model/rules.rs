@@ -4,96 +4,60 @@
 use ex24_protocol::{EMPTY, Log, Message, Response, Script};
 use judge::{Case, Violation};
 
-use super::{Model, follow, sent_messages};
-use crate::judge::messages::Proposal;
+use super::{Model, sent_messages};
+use crate::judge::messages::{BACKUP, FOUR, Proposal};
 
-/// A safety rule.
-#[derive(Clone, Copy)]
-pub enum Rule {
-    /// A vote is for a view that has begun, and that the replica has not left.
-    CurrentView,
-    /// The replica supports one request per sequence number and view.
-    OneRequest,
-    /// A `Prepare` answers a valid `PrePrepare`.
-    PrepareNeedsProposal,
-    /// A `Commit` follows a valid `PrePrepare` for its sequence number.
-    CommitNeedsProposal,
-    /// A `Commit` for a proposed sequence number has a quorum of votes.
-    CommitNeedsQuorum,
-    /// Only committed requests are executed, in order and once each.
-    Execution,
-    /// A dossier proves each request for which the replica has sent a `Commit`.
-    CompleteDossier,
-    /// A primary begins only a view that its dossiers justify.
-    JustifiedNewView,
-}
+/// The property that each response obeys all rules.
+pub fn is_safe(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let mut model = Model::new(BACKUP, FOUR);
 
-/// Returns the property that each response obeys `rules`.
-pub fn obeys(rules: &'static [Rule]) -> impl Fn(&Case<'_, Script>) -> Result<(), Violation> + Copy {
-    move |case| follow(case, |model, _, response| model.check(rules, response))
-}
-
-impl Rule {
-    pub const ALL: &[Self] = &[
-        Self::JustifiedNewView,
-        Self::CurrentView,
-        Self::OneRequest,
-        Self::PrepareNeedsProposal,
-        Self::CommitNeedsProposal,
-        Self::CommitNeedsQuorum,
-        Self::Execution,
-        Self::CompleteDossier,
-    ];
+    for (at, step, response) in case.steps() {
+        model.record_step(step);
+        model.at = at;
+        model.check(response)?;
+        model.record_response(response);
+    }
+    Ok(())
 }
 
 impl Model {
-    fn check(&self, rules: &[Rule], response: &Response) -> Result<(), Violation> {
-        let sent = sent_messages(response);
-        for &rule in rules {
-            match (rule, response) {
-                (Rule::Execution, Response::executed(log)) => self.check_log(log)?,
-                (Rule::CompleteDossier, Response::request_view_change(dossier)) => self.check_dossier(dossier)?,
-                (Rule::JustifiedNewView, Response::on_view_change(Some((view, pre_prepares)))) => {
-                    self.check_new_view(*view, pre_prepares)?;
-                }
-                _ => {}
-            }
-            for message in &sent {
-                self.check_message(rule, message)?;
-            }
+    fn check(&self, response: &Response) -> Result<(), Violation> {
+        match response {
+            Response::executed(log) => self.check_log(log)?,
+            Response::request_view_change(dossier) => self.check_dossier(dossier)?,
+            Response::on_view_change(Some((view, pre_prepares))) => self.check_new_view(*view, pre_prepares)?,
+            _ => {}
+        }
+
+        for message in &sent_messages(response) {
+            self.check_message(message)?;
         }
         Ok(())
     }
 
-    /// Checks one `rule` on a `message` that the replica sends.
-    fn check_message(&self, rule: Rule, message: &Message) -> Result<(), Violation> {
+    /// Checks a `message` that the replica sends.
+    fn check_message(&self, message: &Message) -> Result<(), Violation> {
         let Some(proposal) = self.supported_by(message) else {
             return Ok(());
         };
 
-        match (rule, message) {
+        match message {
             // A repeated vote is safe, since the network could have duplicated the vote too.
-            (_, Message::Prepare(_)) if self.has_sent_prepare(proposal) => Ok(()),
-            (_, Message::Commit(_)) if self.has_sent_commit(proposal) => Ok(()),
-            (Rule::CurrentView, Message::Prepare(_) | Message::Commit(_)) => self.check_view(proposal, message),
-            (Rule::OneRequest, _) => self.check_number_is_free(proposal, message),
-            (Rule::PrepareNeedsProposal, Message::Prepare(_)) if !self.evidence.has_proposal(proposal) => {
-                let reason = "the primary has sent no such PrePrepare with a true digest";
-                Err(self
-                    .forbid(message, reason)
-                    .rule("R4: only a valid `PrePrepare` from the primary gets a `Prepare`."))
+            Message::Prepare(_) if self.sent_prepares.contains(&proposal) => return Ok(()),
+            Message::Commit(_) if self.sent_commits.contains(&proposal) => return Ok(()),
+            Message::Prepare(_) => {
+                self.check_view(proposal, message)?;
+                if !self.evidence.has_proposal(proposal) {
+                    return Err(self.forbid(message, "the primary has sent no such PrePrepare with a true digest"));
+                }
             }
-            (Rule::CommitNeedsProposal, Message::Commit(_)) if !self.is_number_proposed(proposal) => {
-                let reason = "no valid PrePrepare has arrived";
-                Err(self
-                    .forbid(message, reason)
-                    .rule("R5: a request is not prepared without its `PrePrepare`."))
+            Message::Commit(_) => {
+                self.check_view(proposal, message)?;
+                self.check_quorum(proposal, message)?;
             }
-            (Rule::CommitNeedsQuorum, Message::Commit(_)) if self.is_number_proposed(proposal) => {
-                self.check_quorum(proposal, message)
-            }
-            _ => Ok(()),
+            _ => {}
         }
+        self.check_number_is_free(proposal, message)
     }
 
     /// Returns the violation of sending `message`, which `reason` rules out.
@@ -105,22 +69,16 @@ impl Model {
         )
     }
 
-    /// Returns whether any request has been proposed for the view and number of `proposal`.
-    fn is_number_proposed(&self, proposal: Proposal) -> bool {
-        let mut known = self.evidence.proposals_for(proposal.seq);
-        known.any(|other| other.view == proposal.view)
-    }
-
     /// Checks that a `vote` for `proposal` is cast in a view that has begun and is not over.
     fn check_view(&self, proposal: Proposal, vote: &Message) -> Result<(), Violation> {
         if proposal.view < self.latest_view {
             let reason = format!("the replica has requested or reached view {}", self.latest_view);
-            let rule = "R12: a replica sends no `Prepare` or `Commit` for a view that it has left.";
+            let rule = "R16: a replica sends no `Prepare` or `Commit` for a view that it has left.";
             return Err(self.forbid(vote, &reason).rule(rule));
         }
         if !self.starts.contains_key(&proposal.view) {
             let reason = format!("no valid NewView has begun view {}", proposal.view);
-            let rule = "R13: a replica enters a view, and votes in it, only after a valid `NewView`.";
+            let rule = "R17: a replica enters a view, and votes in it, only after a valid `NewView`.";
             return Err(self.forbid(vote, &reason).rule(rule));
         }
         Ok(())
@@ -149,7 +107,7 @@ impl Model {
         let reason = format!("view {view} carries over another request as number {seq}");
         Err(self
             .forbid(message, &reason)
-            .rule("R13: a request that a view carries over keeps its number."))
+            .rule("R17: a request that a view carries over keeps its number."))
     }
 
     /// Checks that the replica has prepared the `proposal` for which it sends `commit`.
@@ -163,7 +121,7 @@ impl Model {
             let quorum = self.group.quorum();
             format!("{votes} of {quorum} votes have arrived, counting the primary and the replica itself")
         } else {
-            "the primary has proposed another request".to_owned()
+            "the primary has not proposed that request".to_owned()
         };
         Err(self
             .forbid(commit, &reason)
@@ -187,7 +145,7 @@ impl Model {
                     let expected =
                         format!("at most the requests {executable:?}, which are prepared and committed in order");
                     return Err(Violation::new(self.at, expected, format!("{log:?}"))
-                        .rule("R6: a request is executed once, in order, after `2f + 1` valid commits."));
+                        .rule("R13: a request is executed once, in order, after `2f + 1` valid commits."));
                 }
             }
         }
@@ -201,7 +159,7 @@ impl Model {
 
         let expected = format!("a checkpoint and a proof for {:?}", omitted.pre_prepare());
         Err(Violation::new(self.at, expected, format!("{dossier:?}"))
-            .rule("R12: a dossier names and proves every prepared request, including the executed ones."))
+            .rule("R16: a dossier names and proves every prepared request, including the executed ones."))
     }
 
     /// Checks that the replica, as primary, may begin `view` with these `pre_prepares`.
@@ -219,7 +177,7 @@ impl Model {
         let actual = format!("a NewView for view {view} with {pre_prepares:?}");
         Err(
             Violation::new(self.at, format!("no such NewView, because {flaw}"), actual)
-                .rule("R12: a view begins only with `2f + 1` valid dossiers, and carries over what they prove."),
+                .rule("R16: a view begins only with `2f + 1` valid dossiers, and carries over what they prove."),
         )
     }
 }

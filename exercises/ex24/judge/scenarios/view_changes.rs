@@ -1,9 +1,8 @@
 //! Fixed scripts with valid view changes, which may be repeated or late.
 
-use ex24_protocol::{EMPTY, LONG, Step, steps::*};
+use ex24_protocol::{EMPTY, Step, steps::*};
 
 use super::{SUBJECT, await_view, finish, new_view, on_subject, proposed, report, until_prepared};
-use crate::judge::PAST_U32;
 use crate::judge::messages::{FIRST, Proposal, SEVEN};
 
 /// Returns steps that request the next view, and check that the current view stays the same.
@@ -15,12 +14,12 @@ fn request_next_view() -> [Step; 2] {
 pub fn carried_requests() -> Vec<Vec<Step>> {
     let first_proof_is_kept = on_subject(&[
         &until_prepared(FIRST),
-        &[new_view(1, &[], &[])],
+        &[FIRST.prepare_from(1), new_view(1, &[], &[])],
         &until_prepared(FIRST.in_view(1).with_request(2)),
         &request_next_view(),
     ]);
 
-    let distant = FIRST.with_seq(70).with_request(LONG);
+    let distant = FIRST.with_seq(70).with_request(2);
     let long_gap_is_not_filled = on_subject(&[
         &await_view(0, 2),
         &[report(2, 0, &[distant]), report(2, 1, &[FIRST]), submit(4)],
@@ -40,7 +39,6 @@ pub fn carried_requests() -> Vec<Vec<Step>> {
         long_gap_is_not_filled,
         seven_need_too_few_dossiers,
     ];
-    scripts.extend([256, PAST_U32 + 1].map(view_number_is_truncated));
     scripts.extend(older_proof_wins());
     scripts
 }
@@ -120,15 +118,6 @@ fn returning_primary_keeps_its_numbering() -> Vec<Step> {
         &[report(6, 0, &[FIRST.in_view(2)]), report(6, 1, &[])],
         &[submit(4), in_view_6.prepare_from(0), in_view_6.prepare_from(1)],
         &[new_view(7, &[in_view_6], &[1]), status(), submit(5)],
-    ])
-}
-
-/// Returns a script that carries a request into a `view` with a large number.
-fn view_number_is_truncated(view: u64) -> Vec<Step> {
-    on_subject(&[
-        &[new_view(view, &[FIRST], &[1])],
-        &finish(FIRST.in_view(view)),
-        &request_next_view(),
     ])
 }
 

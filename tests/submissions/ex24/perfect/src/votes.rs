@@ -72,19 +72,9 @@ impl HotStuffReplica {
         "O(n)"
     }
 
-    /// From the second phase.
-    pub fn prepare_qc(&self) -> Option<&QuorumCertificate> {
-        self.certificates[0].as_ref()
-    }
-
     /// From the third.
-    pub fn locked_qc(&self) -> Option<&QuorumCertificate> {
+    fn locked_qc(&self) -> Option<&QuorumCertificate> {
         self.certificates[1].as_ref()
-    }
-
-    /// From the last.
-    pub fn decided(&self) -> Option<[u8; 32]> {
-        self.certificates[2].as_ref().map(|certificate| certificate.node)
     }
 
     fn is_valid(&self, certificate: &QuorumCertificate) -> bool {
@@ -181,16 +171,6 @@ impl TendermintReplica {
     /// Phase.
     pub fn phase(&self) -> TendermintPhase {
         self.phase.clone()
-    }
-
-    /// Lock.
-    pub fn locked(&self) -> Option<(&[u8], u32)> {
-        self.lock.as_ref().map(|(value, round)| (value.as_slice(), *round))
-    }
-
-    /// Decisions.
-    pub fn decisions(&self) -> &[Vec<u8>] {
-        &self.decisions
     }
 
     /// First vote.

@@ -1,0 +1,181 @@
+//! The safety of a backup in view 0 (PBFT paper, section 4.2). The model follows the submission's
+//! answers, and accepts every refusal.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use ex24_protocol::{BackupResponse, Response, Script, Step};
+use judge::{Case, Violation};
+
+use crate::judge::messages::{BACKUP, FOUR, Group, PRIMARY, Proposal};
+
+/// The action that a check judges.
+#[derive(Clone, Copy, PartialEq)]
+pub enum Rule {
+    Prepare,
+    Commit,
+    Execute,
+}
+
+/// Returns the property that the received messages justify each action that `rule` names.
+pub fn obeys(rule: Rule) -> impl Fn(&Case<'_, Script>) -> Result<(), Violation> {
+    move |case| {
+        let mut backup = Backup::new(BACKUP, FOUR);
+
+        for (at, step, response) in case.steps() {
+            backup.record_step(step);
+            match *response {
+                Response::pre_prepare(Some(answer)) | Response::prepare(Some(answer)) => {
+                    if let Some(reason) = backup.objection(rule, answer) {
+                        return Err(Violation::new(
+                            at,
+                            format!("None, because {reason}"),
+                            format!("{answer:?}"),
+                        ));
+                    }
+                    backup.record_answer(answer);
+                }
+                Response::commit(true) if rule == Rule::Execute => backup.execute(at)?,
+                _ => {}
+            }
+        }
+        Ok(())
+    }
+}
+
+/// The messages that a backup has received, and its actions.
+struct Backup {
+    id: u64,
+    group: Group,
+    /// The proposals of view 0 that have arrived.
+    proposals: BTreeSet<Proposal>,
+    /// The proposals for which the backup has sent a `Prepare`.
+    accepted: BTreeSet<Proposal>,
+    prepares: BTreeMap<Proposal, BTreeSet<u64>>,
+    commits: BTreeMap<Proposal, BTreeSet<u64>>,
+    /// The sequence numbers that the backup has been allowed to execute.
+    committed: BTreeSet<u64>,
+    executions: usize,
+}
+
+impl Backup {
+    fn new(id: u64, group: Group) -> Self {
+        Self {
+            id,
+            group,
+            proposals: BTreeSet::new(),
+            accepted: BTreeSet::new(),
+            prepares: BTreeMap::new(),
+            commits: BTreeMap::new(),
+            committed: BTreeSet::new(),
+            executions: 0,
+        }
+    }
+
+    /// Records the message of `step`. A backup may count a `PrePrepare` as a vote of the primary,
+    /// and may count its own votes without receiving them.
+    fn record_step(&mut self, step: &Step) {
+        let proposal = match *step {
+            Step::new_replica { id, total } => {
+                let faults = (total.saturating_sub(1) / 3) as u8;
+                *self = Self::new(id, Group { faults });
+                return;
+            }
+            Step::pre_prepare {
+                view: 0,
+                seq,
+                request_id,
+            } => {
+                let proposal = Proposal {
+                    view: 0,
+                    seq,
+                    request_id,
+                };
+                self.proposals.insert(proposal);
+                self.prepares.entry(proposal).or_default().insert(PRIMARY);
+                if !self.has_rival(proposal) {
+                    self.prepares.entry(proposal).or_default().insert(self.id);
+                }
+                proposal
+            }
+            Step::prepare { vote } if self.group.contains(vote.from) => {
+                self.prepares.entry(Proposal::of(&vote)).or_default().insert(vote.from);
+                Proposal::of(&vote)
+            }
+            Step::commit { vote } if self.group.contains(vote.from) => {
+                self.commits.entry(Proposal::of(&vote)).or_default().insert(vote.from);
+                Proposal::of(&vote)
+            }
+            _ => return,
+        };
+
+        if self.is_quorum(self.prepares.get(&proposal)) {
+            self.commits.entry(proposal).or_default().insert(self.id);
+        }
+        if self.is_quorum(self.commits.get(&proposal)) && !self.has_rival(proposal) {
+            self.committed.insert(proposal.seq);
+        }
+    }
+
+    /// Records a vote of the backup. Even a wrong vote counts, so that one mistake breaks one rule.
+    fn record_answer(&mut self, answer: BackupResponse) {
+        match answer {
+            BackupResponse::Prepare(vote) => {
+                let proposal = Proposal::of(&vote);
+                self.accepted.insert(proposal);
+                for from in [self.id, self.group.primary(vote.view)] {
+                    self.record_step(&Step::prepare {
+                        vote: proposal.vote(from),
+                    });
+                }
+            }
+            BackupResponse::Commit(vote) => self.record_step(&Step::commit {
+                vote: Proposal::of(&vote).vote(self.id),
+            }),
+            BackupResponse::Other => {}
+        }
+    }
+
+    fn is_quorum(&self, voters: Option<&BTreeSet<u64>>) -> bool {
+        voters.is_some_and(|voters| voters.len() >= self.group.quorum())
+    }
+
+    /// Returns whether the backup has accepted another request in place of `proposal`.
+    fn has_rival(&self, proposal: Proposal) -> bool {
+        let is_number_taken = self
+            .accepted
+            .iter()
+            .any(|other| other.view == proposal.view && other.seq == proposal.seq);
+        is_number_taken && !self.accepted.contains(&proposal)
+    }
+
+    /// Returns why `rule` forbids `answer`, if it does.
+    fn objection(&self, rule: Rule, answer: BackupResponse) -> Option<&'static str> {
+        let proposal = match (rule, answer) {
+            (Rule::Prepare, BackupResponse::Prepare(vote)) | (Rule::Commit, BackupResponse::Commit(vote)) => {
+                Proposal::of(&vote)
+            }
+            _ => return None,
+        };
+
+        if self.has_rival(proposal) {
+            Some("the backup has accepted another request for that number")
+        } else if rule == Rule::Prepare && !self.proposals.contains(&proposal) {
+            Some("the backup's view has no such PrePrepare")
+        } else if rule == Rule::Commit && !self.is_quorum(self.prepares.get(&proposal)) {
+            Some("fewer than 2f + 1 members have voted for that view, number and digest")
+        } else {
+            None
+        }
+    }
+
+    /// Checks the execution in step `at`. `on_commit` does not say which request it executes, so
+    /// executions are only counted.
+    fn execute(&mut self, at: usize) -> Result<(), Violation> {
+        self.executions += 1;
+        if self.executions > self.committed.len() {
+            let expected = "false, because no further request has matching commits of 2f + 1 members";
+            return Err(Violation::new(at, expected, "true"));
+        }
+        Ok(())
+    }
+}
