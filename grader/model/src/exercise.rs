@@ -247,6 +247,13 @@ impl Exercise {
         requirements.any(|requirement| requirement.extension && ids.contains(&requirement.id))
     }
 
+    /// Returns the paths and contents of the starter's `.proto` files, if the grader supplies the
+    /// code that is generated from them.
+    pub fn fixed_proto_files(&self) -> impl Iterator<Item = (&String, &Vec<u8>)> {
+        let files = self.starter.files.iter();
+        files.filter(|(path, _)| self.generated && path.ends_with(".proto"))
+    }
+
     /// Whether `id` is the check that looks for the declarations of the completion.
     pub fn is_completion_check(&self, id: &CheckId) -> bool {
         self.completion.as_ref().is_some_and(|it| it.check == *id)

@@ -6,9 +6,10 @@
 use std::collections::BTreeSet;
 
 use crate::scorecard::MissingCompletion;
+use moulinette_model::exercise::Completion;
 use moulinette_model::ids::CheckId;
 use moulinette_model::result::ExerciseResult;
-use moulinette_model::run_results::RunResults;
+use moulinette_model::run_results::{CompileError, RunResults};
 use moulinette_model::verdict::Verdict;
 
 /// Returns the exercise's completion, if the submission lacks it.
@@ -18,7 +19,9 @@ pub(crate) fn find_missing(result: &ExerciseResult<'_>) -> Option<MissingComplet
         RunResults::Graded { checks, .. } => checks
             .iter()
             .any(|check| check.id == completion.check && check.verdict == Verdict::NotCompiled),
-        RunResults::BuildFailed { .. } => false,
+        RunResults::BuildFailed { errors, .. } => {
+            errors.iter().any(|error| contradicts(error, completion))
+        }
         RunResults::Missing | RunResults::Unfinished { .. } | RunResults::Refused { .. } => false,
     };
 
@@ -27,6 +30,18 @@ pub(crate) fn find_missing(result: &ExerciseResult<'_>) -> Option<MissingComplet
         text_translations: completion.text.translations(),
         declarations: completion.declarations.clone(),
     })
+}
+
+/// Returns whether `error` says that the submission has another version of a crate or of a `.proto`
+/// file than `completion` fixes.
+fn contradicts(error: &CompileError, completion: &Completion) -> bool {
+    match &error.incompatible_crate {
+        Some(name) => completion
+            .crates
+            .iter()
+            .any(|fixed| fixed.replace('-', "_") == *name),
+        None => error.file.ends_with(".proto"),
+    }
 }
 
 /// Returns the checks that could pass once a missing completion is added: the checks that did not
@@ -51,7 +66,6 @@ mod tests {
     use crate::scorecard::Scorecard;
     use crate::testing::{Subject, check_id, criterion, points, session, subject};
     use crate::{gates, score};
-    use moulinette_model::exercise::Completion;
     use moulinette_model::gate::GateOutcome;
     use moulinette_model::rules::CourseRules;
 
@@ -105,6 +119,33 @@ mod tests {
 
         assert!(!card.provisional);
         assert_eq!(card.exercises[0].missing_completion, None);
+    }
+
+    #[test]
+    fn failed_build_is_provisional_only_if_it_contradicts_the_completion() {
+        for (file, incompatible_crate, at_most) in [
+            ("src/lib.rs", None, None),
+            ("Cargo.toml", Some("rand"), None),
+            ("Cargo.toml", Some("tonic"), Some(100.0)),
+            ("proto/tasks.proto", None, Some(100.0)),
+        ] {
+            let error = CompileError {
+                file: file.to_owned(),
+                line: 1,
+                code: String::new(),
+                message: String::new(),
+                rendered: String::new(),
+                incompatible_crate: incompatible_crate.map(str::to_owned),
+            };
+            let subject = with_completion();
+            let result = subject.with(RunResults::BuildFailed {
+                errors: vec![error],
+                findings: Vec::new(),
+            });
+
+            let card = score(&[result], &CourseRules::default(), &session());
+            assert_eq!(card.mark_at_most, at_most.map(points), "{file}");
+        }
     }
 
     #[test]

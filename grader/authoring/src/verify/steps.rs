@@ -1,5 +1,5 @@
-//! Finds the steps of a hand-written protocol that no check takes, and those that no critical check
-//! generates. A mistake that shows only after such a step cannot cap the mark.
+//! Finds the steps of a hand-written protocol that no check takes, and the steps that critical
+//! checks take only in fixed scripts. A fixed script tries a step in only one state.
 
 use std::collections::BTreeMap;
 
@@ -19,8 +19,8 @@ struct Uses {
     by_critical_checks: StepUse,
 }
 
-/// Returns a problem for each step that no check takes. If the exercise has critical hidden checks,
-/// also returns a warning for each step that none of them generates.
+/// Returns a problem for each step that no check takes, and a warning for each step that critical
+/// checks take but never generate.
 pub(super) async fn examine(
     grader: &Grader,
     package: &Package,
@@ -58,16 +58,14 @@ fn find_gaps(
     is_critical: &dyn Fn(&str) -> bool,
     protocol_path: &str,
 ) -> (Vec<Problem>, Vec<Warning>) {
-    let has_critical_checks = surveys.iter().any(|survey| is_critical(&survey.name));
-
     let mut problems = Vec::new();
     let mut warnings = Vec::new();
     for (step, uses) in merge(surveys, is_critical) {
         if uses.by_any_check == StepUse::Unused {
             let message = format!("no check takes the step `{step}`; use it in one, or drop it");
             problems.push(Problem::new(protocol_path, message));
-        } else if has_critical_checks {
-            warnings.extend(warn_unless_generated(step, uses.by_critical_checks));
+        } else if uses.by_critical_checks == StepUse::Fixed {
+            warnings.push(warn_of_fixed_step(step));
         }
     }
     (problems, warnings)
@@ -87,14 +85,9 @@ fn merge<'s>(surveys: &'s [Survey], is_critical: &dyn Fn(&str) -> bool) -> BTree
     merged
 }
 
-fn warn_unless_generated(step: &str, by_critical_checks: StepUse) -> Option<Warning> {
-    let gap = match by_critical_checks {
-        StepUse::Generated => return None,
-        StepUse::Fixed => "critical checks take this step only in fixed scripts",
-        StepUse::Unused => "no critical check takes this step",
-    };
-    let advice = "add it to a generator of a critical check, or say why no invariant depends on it";
-    Some(Warning::new("step", step, format!("{gap}; {advice}")))
+fn warn_of_fixed_step(step: &str) -> Warning {
+    let message = "critical checks take this step only in fixed scripts; add the step to a generator of a critical check, or say why fixed scripts are enough";
+    Warning::new("step", step, message)
 }
 
 #[cfg(test)]
@@ -120,9 +113,7 @@ mod tests {
     fn only_a_critical_generator_covers_a_step() {
         let (problems, warnings) = find_gaps(&surveys(), &|name| name == "safety", "protocol.rs");
 
-        let expected = [("drop", Fixed), ("len", Unused)];
-        let expected = expected.map(|(step, used)| warn_unless_generated(step, used).unwrap());
-        assert_eq!(warnings, expected);
+        assert_eq!(warnings, [warn_of_fixed_step("drop")]);
         assert_eq!(problems.len(), 1);
         assert!(problems[0].message.contains("`peek`"));
     }

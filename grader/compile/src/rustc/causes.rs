@@ -74,7 +74,35 @@ pub(super) fn insert(
             explained.insert(explained.len().min(1), cause);
         }
     }
+
+    if let Some(cause) = edited_proto_file(admitted) {
+        explained.insert(explained.len().min(1), cause);
+    }
     explained
+}
+
+/// Returns an explanation if a `.proto` file differs from the starter's file in more than its
+/// comments and layout.
+fn edited_proto_file(admitted: &Admitted) -> Option<CompileError> {
+    for (path, original) in admitted.exercise().fixed_proto_files() {
+        if let Some(submitted) = admitted.sources().assets.get(path)
+            && proto_words(submitted) != proto_words(original)
+        {
+            let message = "the grader generates code from the course's version of this file, and your version differs; use the starter's file";
+            return Some(cause(path, 0, message));
+        }
+    }
+    None
+}
+
+/// Returns the words of a `.proto` file outside its line comments.
+fn proto_words(file: &[u8]) -> Vec<String> {
+    let mut found = Vec::new();
+    for line in String::from_utf8_lossy(file).lines() {
+        let code = line.split("//").next().unwrap_or_default();
+        found.extend(words(code).map(str::to_owned));
+    }
+    found
 }
 
 /// Returns an explanation if the version that `dependency` asks for is incompatible with every

@@ -17,11 +17,12 @@ use moulinette_model::result::{Digests, ExerciseDigests, Session};
 use moulinette_model::run_results::RunResults;
 use moulinette_submission::load::Submission;
 
-/// The top-level folders and files of a course that can affect a mark.
-const GRADED_PARTS: [&str; 6] = [
+/// The folders and files of a course that can affect a mark.
+const GRADED_PARTS: [&str; 7] = [
     "exercises",
     "reference",
     "rubrics",
+    moulinette_course::crates::GENERAL_FOLDER,
     "grader",
     "Cargo.lock",
     "Cargo.toml",

@@ -108,7 +108,7 @@ pub(super) fn exercise(
     }
 
     // The candidates are the paths at which a library or a program may have its root file. All are
-    // loaded, because the choice depends on their contents.
+    // loaded, and the first that can be read is chosen.
     let manifest = StudentManifest::read(&reader.sources);
     let mut candidates = targets::candidates(&manifest, exercise);
     reader.load_existing(&candidates);
@@ -144,6 +144,10 @@ pub(super) fn exercise(
     }
     reader.load_named_files(&targets);
     reader.load_existing(&exercise.tests.own_files);
+
+    // These files are never compiled, but an edit of them explains a failed build.
+    let proto_paths = exercise.fixed_proto_files().map(|(path, _)| path.clone());
+    reader.load_existing(&Vec::from_iter(proto_paths));
     reader.finish(LoadOutcome::Received)
 }
 
