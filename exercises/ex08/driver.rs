@@ -11,26 +11,27 @@ mod health;
 mod interceptors;
 mod limits;
 mod metrics;
+mod responses;
 mod retries;
 mod tasks;
 mod watches;
 
 use ex08::proto::task_service_client::TaskServiceClient;
 use ex08::proto::{CreateTaskRequest, Task, TaskEvent, TaskUpdate};
-use ex08::{GrpcServer, GrpcServerBuilder, GrpcServerConfig};
+use ex08::{GrpcServerBuilder, GrpcServerConfig};
 use ex08_protocol::{
-    Admitted, Auth, Balance, CODES, ChainCall, Code, Enabled, Events, Health, HealthAfterRace, HealthCall, Imported,
-    Input, Method, Metrics, Policy, Rejection, RetriedCall, Services, Shutdown, Slot, State, TaskView, Timeouts,
-    Validity,
+    Admitted, Balance, CODES, ChainCall, Code, Events, Health, HealthCall, Input, Method, Metrics, Policy, RetriedCall,
+    Services, Shutdown, Slot, State, TaskView, Validity,
 };
 use runner::aio::{Flavor, Runtime};
 use runner::collections::VecMap;
 use runner::polling;
 use runner::schedule::{Raced, Schedule};
-use runner::sorting::sort;
-use std::net::SocketAddr;
+use runner::sorting::{sort, sort_by_key};
+use std::net::{SocketAddr, TcpListener};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
-use std::time::{Duration, UNIX_EPOCH};
+use std::time::Duration;
+use tokio::net::TcpStream;
 use tonic::transport::{Channel, Endpoint};
 use tonic::{Status, Streaming};
 
@@ -39,14 +40,12 @@ type Client = TaskServiceClient<Channel>;
 
 /// Passes a request with an `authorization` header to an `AuthInterceptor`. A closure hides that
 /// type, so that the other steps compile without it.
-type Authenticate = Box<dyn Fn(Option<String>) -> Auth>;
+type Authenticate = Box<dyn Fn(Option<String>) -> Code>;
 
 /// The default `max_message_size`: 4 MiB.
 const MAX_MESSAGE_BYTES: usize = 4 << 20;
 /// An ID that no task has.
 const UNKNOWN_ID: &str = "no-such-task";
-/// The time that the step `idle` lets pass.
-const IDLE_TIME: Duration = Duration::from_secs(600);
 
 /// The state that the steps of a script share. Each server starts on first use.
 pub struct Driver {
@@ -57,8 +56,6 @@ pub struct Driver {
     client: Option<Client>,
     /// The ids of created tasks.
     ids: Vec<String>,
-    /// The first `created_at` seen for each ID.
-    created_at: VecMap<String, i64>,
     watches: VecMap<u8, Streaming<TaskEvent>>,
     /// The result that the test validator gives for the next token.
     validity: Arc<Mutex<Validity>>,
@@ -74,7 +71,6 @@ impl Default for Driver {
             address: None,
             client: None,
             ids: Vec::new(),
-            created_at: VecMap::new(),
             watches: VecMap::new(),
             validity: Arc::new(Mutex::new(Validity::Valid)),
             authenticate: None,
@@ -85,8 +81,9 @@ impl Default for Driver {
 
 /// Returns a server configuration with a free port.
 fn config() -> GrpcServerConfig {
+    let listener = TcpListener::bind("127.0.0.1:0").expect("the loopback");
     GrpcServerConfig {
-        listen_addr: "127.0.0.1:0".to_owned(),
+        listen_addr: listener.local_addr().expect("an address").to_string(),
         enable_reflection: false,
         enable_health_check: false,
         max_message_size: MAX_MESSAGE_BYTES,
@@ -95,19 +92,27 @@ fn config() -> GrpcServerConfig {
     }
 }
 
-/// Builds a server. Panics on an error.
-async fn build(builder: GrpcServerBuilder) -> GrpcServer {
-    match builder.build().await {
-        Ok(server) => server,
-        Err(error) => panic!("`build` on 127.0.0.1:0 failed: {error}"),
-    }
+/// Starts a server without interceptors.
+async fn start(config: GrpcServerConfig) -> SocketAddr {
+    start_built(GrpcServerBuilder::new(config.clone()), &config).await
 }
 
-/// Builds and starts a server.
-async fn start(builder: GrpcServerBuilder) -> SocketAddr {
-    let server = build(builder).await;
-    let address = server.local_addr();
+/// Starts the server of `builder`, which was created with `config`.
+async fn start_built(builder: GrpcServerBuilder, config: &GrpcServerConfig) -> SocketAddr {
+    let server = builder.build().await.expect("`build` failed");
     runner::task::spawn(async move { server.serve().await });
+    wait_until_listening(config).await
+}
+
+/// Waits for the server of `config`, which may bind its address only in `serve`.
+async fn wait_until_listening(config: &GrpcServerConfig) -> SocketAddr {
+    let address: SocketAddr = config.listen_addr.parse().expect("an address");
+    let connected = async {
+        while TcpStream::connect(address).await.is_err() {
+            tokio::time::sleep(Duration::from_millis(2)).await;
+        }
+    };
+    wait_for(connected).await.expect("no server listens at `listen_addr`");
     address
 }
 
@@ -150,21 +155,6 @@ fn code<T>(result: &Result<T, Code>) -> Code {
     result.as_ref().err().copied().unwrap_or(Code::Ok)
 }
 
-/// Returns whether `time` is within a day of the current Unix time, in any unit from seconds to
-/// nanoseconds.
-fn is_recent(time: i64) -> bool {
-    const DAY_SECONDS: u64 = 86_400;
-    const UNITS_PER_SECOND: [u64; 4] = [1, 1_000, 1_000_000, 1_000_000_000];
-
-    let Ok(time) = u64::try_from(time) else {
-        return false;
-    };
-    let now_seconds = UNIX_EPOCH.elapsed().unwrap_or_default().as_secs();
-    UNITS_PER_SECOND
-        .iter()
-        .any(|units| now_seconds.abs_diff(time / units) < DAY_SECONDS)
-}
-
 /// Moves tokio's clock forward by `time`, without waiting.
 async fn skip_time(time: Duration) {
     tokio::time::pause();
@@ -178,15 +168,11 @@ fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
 }
 
 impl Driver {
-    /// Converts a returned task. Remembers its `created_at`, which must never change.
-    fn view(&mut self, task: Task) -> TaskView {
+    /// Converts a returned task.
+    fn view(&self, task: Task) -> TaskView {
         let status = task.status().as_str_name().to_owned();
         let mut metadata: Vec<_> = task.metadata.into_iter().collect();
         sort(&mut metadata);
-
-        let first_created_at = *self.created_at.entry(task.id.clone()).or_insert(task.created_at);
-        let is_unchanged = task.created_at == first_created_at;
-        let is_ordered = task.updated_at >= first_created_at;
 
         TaskView {
             task: self.ids.iter().position(|id| *id == task.id),
@@ -194,16 +180,15 @@ impl Driver {
             description: task.description,
             status,
             metadata,
-            valid_times: is_recent(first_created_at) && is_unchanged && is_ordered,
         }
     }
 
-    fn views(&mut self, tasks: Vec<Task>) -> Vec<TaskView> {
+    fn views(&self, tasks: Vec<Task>) -> Vec<TaskView> {
         tasks.into_iter().map(|task| self.view(task)).collect()
     }
 
     /// Converts the tasks of a stream's events.
-    fn view_events(&mut self, tasks: Vec<Task>, end: Code) -> Events {
+    fn view_events(&self, tasks: Vec<Task>, end: Code) -> Events {
         let tasks = self.views(tasks);
         Events { tasks, end }
     }
@@ -216,7 +201,7 @@ impl Driver {
 
         let address = match self.address {
             Some(address) => address,
-            None => self.runtime.block_on(start(GrpcServerBuilder::new(config()))),
+            None => self.runtime.block_on(start(config())),
         };
         self.address = Some(address);
 
@@ -267,39 +252,22 @@ impl Services for Driver {
         Ok(self.view(task))
     }
 
-    fn get_altered(&mut self, cut: u8, suffix: String) -> Result<TaskView, Code> {
-        let mut id = self.id(0);
-        for _ in 0..cut {
-            id.pop();
-        }
-        id.push_str(&suffix);
-
+    fn list(&mut self) -> Result<Vec<TaskView>, Code> {
         let client = self.client();
-        let task = self.runtime.block_on(tasks::get(client, id))?;
-        Ok(self.view(task))
+        let tasks = self.runtime.block_on(tasks::list(client))?;
+
+        let mut views = self.views(tasks);
+        sort_by_key(&mut views, |view| view.task);
+        Ok(views)
     }
 
-    fn list(&mut self, state: Option<State>) -> Result<Vec<TaskView>, Code> {
-        let client = self.client();
-        let tasks = self.runtime.block_on(tasks::list(client, state))?;
-        Ok(self.views(tasks))
-    }
-
-    fn import(&mut self, titles: Vec<String>) -> Result<Imported, Code> {
+    fn import(&mut self, titles: Vec<String>) -> Result<usize, Code> {
         let client = self.client();
         let summary = self.runtime.block_on(tasks::import(client, titles))?;
 
-        let imported = Imported {
-            created: summary.created,
-            id_count: summary.ids.len(),
-        };
+        let count = summary.ids.len();
         self.ids.extend(summary.ids);
-        Ok(imported)
-    }
-
-    fn import_oversized(&mut self, mut titles: Vec<String>) -> Result<Imported, Code> {
-        titles.push("x".repeat(MAX_MESSAGE_BYTES));
-        self.import(titles)
+        Ok(count)
     }
 
     fn update(&mut self, changes: Vec<(Slot, State)>) -> Events {
@@ -318,7 +286,12 @@ impl Services for Driver {
     fn watch(&mut self, watcher: u8, slot: Slot) -> Result<TaskView, Code> {
         let client = self.client();
         let (task, events) = self.runtime.block_on(watches::watch(client, self.id(slot)))?;
-        self.watches.insert(watcher, events);
+
+        // The watch of a finished task may stay open without another event.
+        self.watches.remove(&watcher);
+        if !events::is_final(&task) {
+            self.watches.insert(watcher, events);
+        }
         Ok(self.view(task))
     }
 
@@ -342,31 +315,13 @@ impl Services for Driver {
         self.watches.remove(&watcher);
     }
 
-    fn follow(&mut self, slot: Slot, changes: Vec<State>) -> (Vec<String>, Code) {
-        /// A watcher that no script names.
-        const OWN_WATCHER: u8 = u8::MAX;
-
-        let mut statuses = match self.watch(OWN_WATCHER, slot) {
-            Ok(task) => vec![task.status],
-            Err(code) => return (Vec::new(), code),
-        };
-
-        let changes = changes.into_iter().map(|state| (slot, state)).collect();
-        let answered = self.update(changes).tasks.len();
-        let events = self.events(OWN_WATCHER, answered as u16);
-        self.unwatch(OWN_WATCHER);
-
-        statuses.extend(events.tasks.into_iter().map(|task| task.status));
-        (statuses, events.end)
-    }
-
     fn lag(&mut self, count: u16) -> Option<(u16, Code)> {
         let client = self.client();
         self.runtime.block_on(watches::lag(client, count))
     }
 
-    fn idle(&mut self) {
-        self.runtime.block_on(skip_time(IDLE_TIME));
+    fn idle(&mut self, seconds: u64) {
+        self.runtime.block_on(skip_time(Duration::from_secs(seconds)));
         // The tasks whose timers have fired run now.
         self.runtime.advance(Duration::from_millis(1));
 
@@ -374,17 +329,7 @@ impl Services for Driver {
         self.client = None;
     }
 
-    fn next_second(&mut self) {
-        let into_this_second_ms = UNIX_EPOCH.elapsed().unwrap_or_default().subsec_millis();
-        let remaining_ms = u64::from(1000 - into_this_second_ms);
-        self.runtime.advance(Duration::from_millis(remaining_ms + 1));
-    }
-
-    fn interceptor_names(&mut self) -> Vec<String> {
-        metrics::names()
-    }
-
-    fn auth(&mut self, header: Option<String>, validity: Validity) -> Auth {
+    fn auth(&mut self, header: Option<String>, validity: Validity) -> Code {
         *lock(&self.validity) = validity;
 
         let authenticate = self
@@ -393,12 +338,12 @@ impl Services for Driver {
         authenticate(header)
     }
 
-    fn chain(&mut self, method: Method, count: u8, rejection: Rejection) -> ChainCall {
-        self.runtime.block_on(interceptors::chain(method, count, rejection))
+    fn chain(&mut self, method: Method, count: u8, rejecter: Option<u8>) -> ChainCall {
+        self.runtime.block_on(interceptors::chain(method, count, rejecter))
     }
 
-    fn metadata(&mut self, method: Method) -> (String, Result<String, Code>) {
-        self.runtime.block_on(interceptors::metadata(method))
+    fn response_path(&mut self, method: Method, rejecter: Option<u8>) -> Result<String, Code> {
+        self.runtime.block_on(responses::response_path(method, rejecter))
     }
 
     fn authenticated_call(&mut self, header: Option<String>, validity: Validity) -> bool {
@@ -410,6 +355,8 @@ impl Services for Driver {
     }
 
     fn call_without_token(&mut self, health: bool, reflection: bool) -> bool {
+        *lock(&self.validity) = Validity::Invalid;
+
         let mut config = config();
         config.enable_health_check = health;
         config.enable_reflection = reflection;
@@ -426,8 +373,8 @@ impl Services for Driver {
         self.runtime.block_on(metrics::abandon_watch())
     }
 
-    fn retry(&mut self, policy: Policy, attempt_ms: u64, codes: Vec<Code>) -> Vec<RetriedCall> {
-        self.runtime.block_on(retries::retry(policy, attempt_ms, codes))
+    fn retry(&mut self, policy: Policy, codes: Vec<Code>) -> Vec<RetriedCall> {
+        self.runtime.block_on(retries::retry(policy, codes))
     }
 
     fn balance(&mut self, strategy: Balance, servers: u8, count: u16, held: Vec<u8>) -> Option<Vec<u8>> {
@@ -443,41 +390,28 @@ impl Services for Driver {
         balancing::race_acquire(&self.runtime, strategy, schedule)
     }
 
-    fn race_health(
-        &mut self,
-        first: Option<Health>,
-        second: Option<Health>,
-        schedule: Schedule,
-    ) -> Raced<HealthAfterRace> {
-        health::race(&self.runtime, first, second, schedule)
-    }
-
     fn health(&mut self, calls: Vec<HealthCall>) -> Vec<Vec<Health>> {
         self.runtime.block_on(health::run_calls(calls))
     }
 
-    fn extras(&mut self, health: Enabled, reflection: Enabled) -> Vec<(String, Code)> {
+    fn extras(&mut self, health: bool, reflection: bool) -> (bool, bool) {
         self.runtime.block_on(extras::extras(health, reflection))
     }
 
-    fn message(&mut self, limit: u32, size: u32) -> (bool, Code) {
+    fn message(&mut self, limit: u32, size: u32) -> bool {
         self.runtime.block_on(limits::message(limit, size))
     }
 
-    fn timeout(&mut self) -> Timeouts {
-        self.runtime.block_on(limits::timeout())
+    fn timeout(&mut self, timeout_ms: u64) -> bool {
+        self.runtime.block_on(limits::timeout(timeout_ms))
     }
 
-    fn shutdown(&mut self, method: Method) -> Shutdown {
-        self.runtime.block_on(limits::shutdown(method))
+    fn shutdown(&mut self) -> Shutdown {
+        self.runtime.block_on(limits::shutdown())
     }
 
     fn limit_connections(&mut self, limit: u8) -> Vec<Admitted> {
         self.runtime.block_on(limits::limit_connections(limit))
-    }
-
-    fn bind_used_address(&mut self) -> String {
-        self.runtime.block_on(limits::bind_used_address())
     }
 }
 

@@ -4,9 +4,7 @@
 //! and health watches allow several results and are checked by properties. The critical checks of
 //! the task service follow the server's own answers: see `model` and `watches`.
 
-mod attempts;
 mod auth;
-mod backoff;
 mod balancing;
 mod generators;
 mod health;
@@ -27,7 +25,6 @@ judge::main!(crate::driver::Driver);
 const T0: Slot = 0;
 const T1: Slot = 1;
 const T2: Slot = 2;
-const T3: Slot = 3;
 const UNKNOWN_TASK: Slot = 9;
 const W0: u8 = 0;
 const W1: u8 = 1;

@@ -120,8 +120,6 @@ pub struct TaskView {
     pub status: String,
     /// Its metadata, sorted.
     pub metadata: Vec<(String, String)>,
-    /// Whether `created_at` is recent, unchanged since creation, and not after `updated_at`.
-    pub valid_times: bool,
 }
 
 /// The events that were read from a stream.
@@ -133,19 +131,10 @@ pub struct Events {
     pub end: Code,
 }
 
-/// The summary of an import.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Imported {
-    /// The field `created`.
-    pub created: u32,
-    /// The number of returned IDs.
-    pub id_count: usize,
-}
-
 /// The result that the test validator returns.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Validity {
-    /// Claims whose subject is the token.
+    /// Claims that have not expired.
     Valid,
     /// `InvalidToken`.
     Invalid,
@@ -179,8 +168,8 @@ pub enum Outcome {
     RetriesExhausted,
     /// `Timeout`.
     Timeout,
-    /// `ConnectionFailed`: the client did not start.
-    ConnectionFailed,
+    /// Another error, also of `connect`.
+    OtherError,
 }
 
 /// The result and timing of `call_with_retry`.
@@ -188,11 +177,13 @@ pub enum Outcome {
 pub struct RetriedCall {
     /// The result of the call.
     pub outcome: Outcome,
-    /// For each attempt, the milliseconds from its start to the next attempt or the return.
-    pub intervals_ms: Vec<u64>,
+    /// The number of attempts.
+    pub attempts: usize,
+    /// The milliseconds from each attempt to the next.
+    pub waits_ms: Vec<u64>,
 }
 
-/// A client's retry policy and timeout.
+/// A client's retry policy.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub struct Policy {
     /// `max_retries`.
@@ -205,8 +196,6 @@ pub struct Policy {
     pub multiplier: f64,
     /// `retryable_codes`.
     pub retryable_codes: Vec<Code>,
-    /// `request_timeout_ms`.
-    pub request_timeout_ms: u64,
 }
 
 /// The health of a service.
@@ -242,34 +231,10 @@ pub enum Method {
 pub enum Input {
     /// A valid request.
     Valid,
-    /// An empty title or an unknown ID.
+    /// An unknown ID, if the method takes an ID.
     Invalid,
     /// A request that a later interceptor rejects.
     Rejected,
-}
-
-/// The interceptor that rejects a call with `ResourceExhausted`, by position.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub enum Rejection {
-    /// No interceptor does.
-    None,
-    /// In `intercept_request`.
-    Request(u8),
-    /// In `intercept_metadata`.
-    Response(u8),
-}
-
-/// How an auxiliary service is enabled.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub enum Enabled {
-    /// It is not.
-    No,
-    /// By its `enable_` field.
-    ByConfig,
-    /// By its `with_` method.
-    ByBuilder,
-    /// By both.
-    ByBoth,
 }
 
 /// A call of `HealthCheckService`.
@@ -285,54 +250,17 @@ pub enum HealthCall {
     WatchAndDrop(String),
 }
 
-/// The state of a service's health after two concurrent calls.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct HealthAfterRace {
-    /// The result of `get_status`.
-    pub status: Health,
-    /// The last status that a watcher received.
-    pub last_received: Option<Health>,
-}
-
-/// Prints one call of a race: `set_status`, or `watch` if there is no `status`.
-fn health_call(status: Option<Health>) -> String {
-    match status {
-        Some(status) => format!("health.set_status(\"a\", {status:?})"),
-        None => "health.watch(\"a\")".to_owned(),
-    }
-}
-
 /// A call through a chain of interceptors.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ChainCall {
     /// The interceptors that saw the request, in order.
     pub saw_request: Vec<u8>,
-    /// The interceptors that saw a successful response, in order.
-    pub saw_response: Vec<u8>,
+    /// The header `x-path` after the last of them. Each appends its number.
+    pub path: String,
     /// The code that the client received.
     pub code: Code,
     /// Whether the call created or changed a task.
     pub tasks_changed: bool,
-}
-
-/// The result of `AuthInterceptor::intercept_request`.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Auth {
-    /// The returned code.
-    pub code: Code,
-    /// The claims in the request's extensions.
-    pub claims: Option<ClaimsView>,
-}
-
-/// The fields of `Claims`.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct ClaimsView {
-    /// `subject`, into which the test validator copies the token.
-    pub subject: String,
-    /// `roles`.
-    pub roles: Vec<String>,
-    /// `expires_at`.
-    pub expires_at: i64,
 }
 
 /// The hooks called by a server with metrics.
@@ -342,19 +270,6 @@ pub struct Metrics {
     pub recorded: Vec<(String, Code)>,
     /// The number of active requests.
     pub active: i64,
-}
-
-/// The behaviour of a server with a request timeout.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Timeouts {
-    /// The code of an import that never ends.
-    pub stalled_call: Code,
-    /// Whether it ended before the timeout.
-    pub failed_early: bool,
-    /// The code of an update on a stream that had already responded.
-    pub started_stream: Code,
-    /// The code of a later unary call.
-    pub quick_call: Code,
 }
 
 /// The behaviour of a server that shuts down during a call.
@@ -388,16 +303,10 @@ runner::protocol! {
             => "client.create_task({title:?}, {description:?}, {metadata:?})";
         /// Reads a task.
         fn get(slot: Slot) -> Result<TaskView, Code> => "client.get_task(t{slot}.id)";
-        /// Reads an ID derived from the ID of task 0.
-        fn get_altered(cut: u8, suffix: String) -> Result<TaskView, Code>
-            => "client.get_task(/* t0.id without its last {cut} characters, plus {suffix:?} */)";
-        /// Lists tasks.
-        fn list(state: Option<State>) -> Result<Vec<TaskView>, Code> => "client.list_tasks({state:?}) // read to the end";
-        /// Imports tasks.
-        fn import(titles: Vec<String>) -> Result<Imported, Code> => "client.import_tasks({titles:?})";
-        /// Imports tasks, and then one more that exceeds the default message size.
-        fn import_oversized(titles: Vec<String>) -> Result<Imported, Code>
-            => "client.import_tasks(/* {titles:?}, then a message of more than 4 MiB */)";
+        /// Lists all tasks, and sorts them by number.
+        fn list() -> Result<Vec<TaskView>, Code> => "client.list_tasks() // read to the end, and sorted";
+        /// Imports tasks. Returns the number of IDs.
+        fn import(titles: Vec<String>) -> Result<usize, Code> => "client.import_tasks({titles:?}) // number of IDs";
         /// Sends updates, each after the response to the previous one.
         fn update(changes: Vec<(Slot, State)>) -> Events => "client.stream_updates({changes:?}) // one by one";
         /// Sends updates without waiting. Returns the number of events.
@@ -406,34 +315,27 @@ runner::protocol! {
         /// Watches a task and returns the first event.
         fn watch(watcher: u8, slot: Slot) -> Result<TaskView, Code>
             => "let w{watcher} = client.watch_task(t{slot}.id); w{watcher}.message()";
-        /// Reads up to `count` events, and the end of the stream after a final status.
+        /// Reads up to `count` events.
         fn events(watcher: u8, count: u16) -> Events => "w{watcher}.message() // up to {count} times";
         /// Reads events up to the first with a final status, or to the end of the stream.
         fn events_until_final(watcher: u8) -> Events => "w{watcher}.message() // until COMPLETED or FAILED";
         /// Drops a watch.
         fn unwatch(watcher: u8) => "drop(w{watcher});";
-        /// Watches a task, changes it, and reads the statuses of the events.
-        fn follow(slot: Slot, changes: Vec<State>) -> (Vec<String>, Code)
-            => "client.watch_task(t{slot}.id) // while it becomes {changes:?}";
         /// Watches a new task, changes it `count` times, the last time to `Completed`, and only
         /// then reads the watch to its end. Returns the changes read, or `None` if a call fails.
         fn lag(count: u16) -> Option<(u16, Code)>
             => "let w = client.watch_task(/* a new task */); /* change its status {count} times, then read w: (changes, end) */";
-        /// Lets ten minutes pass on tokio's clock. Later calls use a new connection.
-        fn idle() => "// ten minutes pass on tokio's clock";
-        /// Waits until the system clock shows another second.
-        fn next_second() => "// the next second begins";
+        /// Lets time pass on tokio's clock. Later calls use a new connection.
+        fn idle(seconds: u64) => "// {seconds} seconds pass on tokio's clock";
 
-        /// Makes one call through `count` interceptors.
-        fn chain(method: Method, count: u8, rejection: Rejection) -> ChainCall
-            => "{method:?} through interceptors 0..{count} // rejection: {rejection:?}";
-        /// Returns the names of the library's interceptors.
-        fn interceptor_names() -> Vec<String> => "[LoggingInterceptor, AuthInterceptor, MetricsInterceptor].name()";
-        /// Returns the header that three interceptors extend, from the request and the response.
-        fn metadata(method: Method) -> (String, Result<String, Code>)
-            => "{method:?} through interceptors 0..3, which each add their number to x-path // (request, response)";
+        /// Makes one call through `count` interceptors. The `rejecter` answers `ResourceExhausted`.
+        fn chain(method: Method, count: u8, rejecter: Option<u8>) -> ChainCall
+            => "{method:?} through interceptors 0..{count} // rejected by: {rejecter:?}";
+        /// Returns the response's `x-path`, to which three interceptors append their numbers.
+        fn response_path(method: Method, rejecter: Option<u8>) -> Result<String, Code>
+            => "{method:?} through interceptors 0..3, whose intercept_metadata adds their number to x-path // rejected by: {rejecter:?}";
         /// Passes a request with this `authorization` header to the script's `AuthInterceptor`.
-        fn auth(header: Option<String>, validity: Validity) -> Auth
+        fn auth(header: Option<String>, validity: Validity) -> Code
             => "auth.intercept_request(/* authorization: {header:?} */) // validate gives {validity:?}";
         /// Returns whether the script's server with authentication serves a call with this header.
         fn authenticated_call(header: Option<String>, validity: Validity) -> bool
@@ -447,10 +349,9 @@ runner::protocol! {
         /// Returns the active requests while a watch is open, and its metrics once it is dropped.
         fn abandon_watch() -> (i64, Metrics) => "let w = client.watch_task(..); drop(w); // active requests before the drop, metrics after it";
 
-        /// Calls one client twice. Attempts take `attempt_ms` and fail with `codes`, then succeed.
-        /// The code `NoResponse` stands for an attempt that would succeed long after its timeout.
-        fn retry(policy: Policy, attempt_ms: u64, codes: Vec<Code>) -> Vec<RetriedCall>
-            => "client.call_with_retry(..) // twice; {policy:?}; attempts take {attempt_ms} ms and give {codes:?}, then Ok";
+        /// Calls one client twice. Attempts fail with `codes`, then succeed.
+        fn retry(policy: Policy, codes: Vec<Code>) -> Vec<RetriedCall>
+            => "client.call_with_retry(..) // twice; {policy:?}; attempts give {codes:?}, then Ok";
         /// Returns the chosen servers. Connection i is held for `held[i % held.len()]` choices.
         fn balance(strategy: Balance, servers: u8, count: u16, held: Vec<u8>) -> Option<Vec<u8>>
             => "client.acquire() // {count} times; {strategy:?}, {servers} servers, pool size 2; held in turn for {held:?} more choices";
@@ -460,28 +361,21 @@ runner::protocol! {
         fn race_acquire(strategy: Balance, schedule: Schedule) -> Raced<Option<usize>>
             => "race(|| client.acquire(), || client.acquire()) // {strategy:?}, 2 servers";
 
-        /// Runs two calls at once: `set_status`, or `watch` for `None`. Two `set_status` have
-        /// earlier watchers; a `watch` is followed by a change to `NotServing`.
-        fn race_health(first: Option<Health>, second: Option<Health>, schedule: Schedule) -> Raced<HealthAfterRace> => {
-            let then = if first.is_some() && second.is_some() { "with earlier watchers" } else { "then get_status, and set_status to NotServing" };
-            format!("race(|| {}, || {}) // {then}", health_call(*first), health_call(*second))
-        };
         /// Returns the statuses that each call produced.
         fn health(calls: Vec<HealthCall>) -> Vec<Vec<Health>> => "HealthCheckService::new() // then {calls:?}";
-        /// Queries health and reflection. Returns each query with its code.
-        fn extras(health: Enabled, reflection: Enabled) -> Vec<(String, Code)>
-            => "builder.build() // health enabled: {health:?}, reflection enabled: {reflection:?}";
+        /// Returns whether health checks and reflection answer.
+        fn extras(health: bool, reflection: bool) -> (bool, bool)
+            => "(health is SERVING, reflection lists TaskService) // enabled in the configuration and the builder: ({health}, {reflection})";
 
-        /// Returns whether an import with a message of `size` bytes, and a later call, succeed.
-        fn message(limit: u32, size: u32) -> (bool, Code)
-            => "(client.import_tasks(/* a small message, then {size} bytes */).is_ok(), client.create_task(\"x\")) // max_message_size: {limit}";
-        /// Stalls a call on a server with a timeout.
-        fn timeout() -> Timeouts => "client.import_tasks(/* never ends */) // request_timeout_ms: 150";
-        /// Shuts down during `ImportTasks` or `StreamUpdates`.
-        fn shutdown(method: Method) -> Shutdown => "server.serve_with_shutdown(..) // 20 s before the last of 4 items of {method:?}";
+        /// Returns whether a call with a message of about `size` bytes succeeds.
+        fn message(limit: u32, size: u32) -> bool
+            => "client.create_task(/* {size} bytes */).is_ok() // max_message_size: {limit}";
+        /// Returns whether a stalled call fails, and not before its timeout.
+        fn timeout(timeout_ms: u64) -> bool
+            => "client.import_tasks(/* never ends */) // fails once request_timeout_ms: {timeout_ms} has passed";
+        /// Shuts down during an import.
+        fn shutdown() -> Shutdown => "server.serve_with_shutdown(..) // before the last of 4 items of ImportTasks";
         /// Exceeds the connection limit, closes a connection, and exceeds it again.
         fn limit_connections(limit: u8) -> Vec<Admitted> => "connect until refused, close one connection, repeat // max_concurrent_connections: {limit}";
-        /// Returns the kind of error for an address in use, if a free address can be bound.
-        fn bind_used_address() -> String => "GrpcServerBuilder::new(/* an address in use */).build()";
     }
 }

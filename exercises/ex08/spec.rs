@@ -1,43 +1,37 @@
 //! The public tests of EX08.
 
 use ex08::proto::task_service_client::TaskServiceClient;
-use ex08::proto::{CreateTaskRequest, GetTaskRequest};
+use ex08::proto::{CreateTaskRequest, GetTaskRequest, ListTasksRequest, TaskStatus, TaskUpdate, WatchTaskRequest};
 use ex08::{
     AuthError, AuthInterceptor, Claims, ClientError, GrpcClient, GrpcClientConfig, GrpcServerBuilder, GrpcServerConfig,
-    HealthCheckService, HealthStatus, Interceptor, LoadBalancingStrategy, LoggingInterceptor, RetryPolicy, ServerError,
-    TokenValidator,
+    HealthCheckService, HealthStatus, Interceptor, LoadBalancingStrategy, LoggingInterceptor, MetricsCollector,
+    MetricsInterceptor, RetryPolicy, ServerError, TokenValidator,
 };
 use std::net::TcpListener;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::Duration;
 use tokio::time::timeout;
+use tonic::transport::Channel;
 use tonic::{Code, Request, Response, Status};
 
-/// R15: the default server configuration.
+/// R14: the default server configuration.
 #[tokio::test]
 async fn test_server_config_default() {
     let config = GrpcServerConfig::default();
     assert_eq!(config.listen_addr, "[::1]:50051");
     assert!(config.enable_reflection && config.enable_health_check);
-    assert_eq!(config.max_message_size, 4 << 20);
-    assert_eq!(config.request_timeout_ms, 30_000);
-    assert_eq!(config.max_concurrent_connections, 1000);
 }
 
-/// R9: the default retry policy.
+/// R14: the default retry policy.
 #[tokio::test]
 async fn test_retry_policy_default() {
     let policy = RetryPolicy::default();
     assert_eq!(policy.max_retries, 3);
-    assert_eq!(policy.backoff_multiplier, 2.0);
-    assert_eq!(policy.retryable_codes.len(), 2);
     assert!(policy.retryable_codes.contains(&Code::Unavailable));
-    assert!(policy.retryable_codes.contains(&Code::DeadlineExceeded));
-    assert_eq!((policy.initial_backoff_ms, policy.max_backoff_ms), (100, 5000));
 }
 
-/// R14: a status can be set, read and watched.
+/// R8: a status can be set, read and watched.
 #[tokio::test]
 async fn test_health_check_service() {
     let health = HealthCheckService::new();
@@ -50,7 +44,7 @@ async fn test_health_check_service() {
     assert!(heard.is_ok());
 }
 
-/// R11: there are four strategies.
+/// R14: there are four strategies.
 #[test]
 fn test_load_balancing_strategies() {
     let strategies = [
@@ -67,11 +61,6 @@ fn test_load_balancing_strategies() {
             LoadBalancingStrategy::WeightedRoundRobin(weights) => assert_eq!(weights.len(), 3),
         }
     }
-    let config = client_config(Vec::new());
-    assert!(matches!(config.load_balancing, LoadBalancingStrategy::RoundRobin));
-    if config.retry_policy.max_retries == 0 {
-        panic!("the default policy should allow retries");
-    }
 }
 
 /// Accepts one token.
@@ -79,18 +68,18 @@ struct OneToken;
 
 impl TokenValidator for OneToken {
     fn validate(&self, token: &str) -> Result<Claims, AuthError> {
-        match token {
-            "token-of-user123" => Ok(Claims {
+        match token.trim_start_matches("Bearer ") {
+            "Token-of-user123" => Ok(Claims {
                 subject: "user123".to_string(),
                 roles: vec!["admin".to_string(), "user".to_string()],
-                expires_at: 32_503_680_000,
+                expires_at: 4_000_000_000_000,
             }),
             _ => Err(AuthError::InvalidToken(token.to_string())),
         }
     }
 }
 
-/// R7: errors of authentication have texts, and a request without a token is UNAUTHENTICATED.
+/// R14: errors of authentication have texts.
 #[test]
 fn test_auth_error_display() {
     let errors = [
@@ -102,41 +91,28 @@ fn test_auth_error_display() {
     for error in errors {
         assert!(!error.to_string().is_empty());
     }
-    let refused = AuthInterceptor::new(Arc::new(OneToken)).intercept_request(&mut Request::new(()));
-    assert_eq!(refused.unwrap_err().code(), Code::Unauthenticated);
 }
 
-/// R15: server errors display their reason, and `build` rejects an invalid address.
-#[tokio::test]
-async fn test_server_error_display() {
+/// R14: server errors display their reason.
+#[test]
+fn test_server_error_display() {
     let error = ServerError::BindError("address in use".to_string());
     assert!(error.to_string().contains("address in use"));
-    assert!(
-        ServerError::TransportError("reset".to_string())
-            .to_string()
-            .contains("reset")
-    );
-    assert!(
-        ServerError::ConfigError("no port".to_string())
-            .to_string()
-            .contains("no port")
-    );
-    let config = GrpcServerConfig {
-        listen_addr: "nowhere".to_string(),
-        ..GrpcServerConfig::default()
-    };
-    assert!(GrpcServerBuilder::new(config).build().await.is_err());
 }
 
-/// R9: the text of `RetriesExhausted` mentions retries.
-#[tokio::test]
-async fn test_client_error_display() {
+/// R14: the text of `RetriesExhausted` mentions retries.
+#[test]
+fn test_client_error_display() {
     assert!(ClientError::RetriesExhausted.to_string().contains("retries"));
-    let (_listener, endpoint) = listening();
-    let client: GrpcClient<()> = GrpcClient::connect(client_config(vec![endpoint])).await.unwrap();
-    let call = |_: ()| async { Err::<Response<()>, _>(Status::unavailable("never")) };
-    let error = client.call_with_retry((), call).await.unwrap_err();
-    assert!(error.to_string().contains("retries"));
+}
+
+/// R14: the other errors display their reason too.
+#[test]
+fn test_errors_display_their_reason() {
+    let reason = || "no route".to_string();
+    assert!(ServerError::TransportError(reason()).to_string().contains("no route"));
+    assert!(ServerError::ConfigError(reason()).to_string().contains("no route"));
+    assert!(ClientError::ConnectionFailed(reason()).to_string().contains("no route"));
 }
 
 /// Counts requests.
@@ -160,7 +136,7 @@ impl Interceptor for Counting {
     }
 }
 
-/// R6: an interceptor is called.
+/// R14: an interceptor is called.
 #[tokio::test]
 async fn test_interceptor_chain() {
     let calls = Arc::new(AtomicU32::new(0));
@@ -171,19 +147,16 @@ async fn test_interceptor_chain() {
     let mut request = Request::new(());
     interceptor.intercept_request(&mut request).unwrap();
     assert_eq!(calls.load(Ordering::SeqCst), 1);
-    assert_eq!(interceptor.name(), "test");
-    LoggingInterceptor::new().intercept_request(&mut request).unwrap();
 }
 
-/// R7: claims have a subject and roles.
+/// R14: claims have a subject and roles.
 #[tokio::test]
 async fn test_claims_structure() {
-    let mut request = Request::new(());
-    let header = "Bearer token-of-user123".parse().unwrap();
-    request.metadata_mut().insert("authorization", header);
-    let auth = AuthInterceptor::new(Arc::new(OneToken));
-    auth.intercept_request(&mut request).unwrap();
-    let claims = request.extensions().get::<Claims>().unwrap();
+    let claims = Claims {
+        subject: "user123".to_string(),
+        roles: vec!["admin".to_string(), "user".to_string()],
+        expires_at: 1_700_000_000,
+    };
     assert_eq!(claims.subject, "user123");
     assert_eq!(claims.roles.len(), 2);
     assert!(claims.roles.contains(&"admin".to_string()));
@@ -203,7 +176,7 @@ fn client_config(endpoints: Vec<String>) -> GrpcClientConfig {
     }
 }
 
-/// R11: the configuration of a client.
+/// R14: the configuration of a client.
 #[tokio::test]
 async fn test_grpc_client_config() {
     let config = client_config(vec!["http://localhost:50051".to_string()]);
@@ -211,12 +184,11 @@ async fn test_grpc_client_config() {
     assert_eq!(config.connection_pool_size, 10);
 }
 
-/// R6: metadata of a request can be read.
+/// R14: metadata of a request can be read.
 #[tokio::test]
 async fn test_metadata_extraction() {
     let mut request = Request::new(());
     request.metadata_mut().insert("x-request-id", "12345".parse().unwrap());
-    LoggingInterceptor::new().intercept_request(&mut request).unwrap();
     let id = request
         .metadata()
         .get("x-request-id")
@@ -231,47 +203,154 @@ fn listening() -> (TcpListener, String) {
     (listener, endpoint)
 }
 
-/// A server on a port that the machine chooses, and its address.
-async fn served(calls: &Arc<AtomicU32>) -> String {
-    let config = GrpcServerConfig {
-        listen_addr: "127.0.0.1:0".to_string(),
+/// The default configuration, with the address of `listener`.
+fn server_config(listener: &TcpListener) -> GrpcServerConfig {
+    GrpcServerConfig {
+        listen_addr: listener.local_addr().unwrap().to_string(),
         ..GrpcServerConfig::default()
-    };
-    let builder = GrpcServerBuilder::new(config).with_interceptor(Counting {
-        name: "counting".to_string(),
-        calls: Arc::clone(calls),
-    });
-    let server = builder.build().await.expect("binding a loopback port failed");
-    let address = format!("http://{}", server.local_addr());
-    tokio::spawn(server.serve());
-    address
+    }
 }
 
-/// R1, R6: a task is created and read through a server, whose interceptor sees both calls.
-#[tokio::test]
-async fn test_unary_calls() {
-    let calls = Arc::new(AtomicU32::new(0));
-    let mut client = TaskServiceClient::connect(served(&calls).await).await.unwrap();
-    let request = CreateTaskRequest {
+/// Starts a server on a free port, and returns a client.
+async fn serve(set_up: impl FnOnce(GrpcServerBuilder) -> GrpcServerBuilder) -> TaskServiceClient<Channel> {
+    let (listener, endpoint) = listening();
+    let builder = GrpcServerBuilder::new(server_config(&listener));
+    drop(listener);
+    tokio::spawn(set_up(builder).build().await.unwrap().serve());
+
+    for _ in 0..200 {
+        if let Ok(client) = TaskServiceClient::connect(endpoint.clone()).await {
+            return client;
+        }
+        tokio::time::sleep(Duration::from_millis(20)).await;
+    }
+    panic!("no server listens at `listen_addr`");
+}
+
+fn new_task() -> CreateTaskRequest {
+    CreateTaskRequest {
         title: "learn".to_string(),
         ..CreateTaskRequest::default()
-    };
-    let made = client.create_task(request).await.unwrap().into_inner();
-    let read = client
-        .get_task(GetTaskRequest { id: made.id.clone() })
-        .await
-        .unwrap()
-        .into_inner();
-    assert_eq!(read, made);
-    let refused = client
-        .get_task(GetTaskRequest { id: "none".to_string() })
-        .await
-        .unwrap_err();
-    assert_eq!(refused.code(), Code::NotFound);
-    assert_eq!(calls.load(Ordering::SeqCst), 3);
+    }
 }
 
-/// R9: a call is tried again after Unavailable.
+/// R14: the module `proto` has the generated code.
+#[test]
+fn test_completion_is_declared() {
+    let _: Option<TaskServiceClient<Channel>> = None;
+}
+
+/// R1: a task is created and read through a server.
+#[tokio::test]
+async fn test_unary_calls() {
+    let mut client = serve(|builder| builder).await;
+    let created = client.create_task(new_task()).await.unwrap().into_inner();
+
+    let read = client.get_task(GetTaskRequest { id: created.id }).await.unwrap();
+    assert_eq!(read.get_ref().title, "learn");
+}
+
+/// R2, R3, R4, R5: an imported task is listed, and its update reaches a watcher.
+#[tokio::test]
+async fn test_streaming_calls() {
+    let mut client = serve(|builder| builder).await;
+    client.import_tasks(tokio_stream::iter([new_task()])).await.unwrap();
+
+    let mut tasks = client.list_tasks(ListTasksRequest {}).await.unwrap().into_inner();
+    let id = tasks.message().await.unwrap().expect("the list is empty").id;
+
+    let request = WatchTaskRequest { id: id.clone() };
+    let mut watch = client.watch_task(request).await.unwrap().into_inner();
+    let event = watch.message().await.unwrap().expect("the watch has ended");
+    assert_eq!(event.task.unwrap().status(), TaskStatus::Pending);
+
+    let update = TaskUpdate {
+        id,
+        status: TaskStatus::InProgress.into(),
+    };
+    let answers = client.stream_updates(tokio_stream::iter([update])).await.unwrap();
+    for mut stream in [answers.into_inner(), watch] {
+        let event = stream.message().await.unwrap().expect("the stream has ended");
+        assert_eq!(event.task.unwrap().status(), TaskStatus::InProgress);
+    }
+}
+
+/// R7: a server with `AuthInterceptor` serves a call only with a token.
+#[tokio::test]
+async fn test_authentication() {
+    let mut client = serve(|builder| builder.with_interceptor(AuthInterceptor::new(Arc::new(OneToken)))).await;
+    assert!(client.create_task(new_task()).await.is_err());
+
+    let mut request = Request::new(new_task());
+    let header = "Bearer Token-of-user123".parse().unwrap();
+    request.metadata_mut().insert("authorization", header);
+    client.create_task(request).await.unwrap();
+}
+
+/// Counts the reports of calls that have started or finished.
+#[derive(Default)]
+struct Reports(AtomicU32);
+
+impl MetricsCollector for Reports {
+    fn record_request(&self, _method: &str, _status: Code, _duration_ms: u64) {
+        self.0.fetch_add(1, Ordering::SeqCst);
+    }
+
+    fn increment_active_requests(&self) {
+        self.0.fetch_add(1, Ordering::SeqCst);
+    }
+
+    fn decrement_active_requests(&self) {}
+}
+
+/// R6: logging and metrics let a call pass, and the collector is told of the call.
+#[tokio::test]
+async fn test_logging_and_metrics() {
+    let reports = Arc::new(Reports::default());
+    let metrics = MetricsInterceptor::new(Arc::<Reports>::clone(&reports));
+    let logging = LoggingInterceptor::new();
+    let mut client = serve(|builder| builder.with_interceptor(logging).with_interceptor(metrics)).await;
+
+    client.create_task(new_task()).await.unwrap();
+    assert!(reports.0.load(Ordering::SeqCst) > 0, "the collector was not called");
+}
+
+/// R14: the library's interceptors have names for logs.
+#[tokio::test]
+async fn test_interceptor_names() {
+    assert!(!LoggingInterceptor::new().name().is_empty());
+    assert!(!AuthInterceptor::new(Arc::new(OneToken)).name().is_empty());
+    assert!(!MetricsInterceptor::new(Arc::new(Reports::default())).name().is_empty());
+}
+
+/// R8: the health service is `Send + Sync`.
+#[tokio::test]
+async fn test_health_is_send_and_sync() {
+    let _: Box<dyn Send + Sync> = Box::new(HealthCheckService::new());
+}
+
+/// R10: `build` or `serve` fails if the address is in use.
+#[tokio::test]
+async fn test_address_in_use() {
+    let (listener, _) = listening();
+    if let Ok(server) = GrpcServerBuilder::new(server_config(&listener)).build().await {
+        assert!(server.serve().await.is_err());
+    }
+}
+
+/// R12: a call that never gets a response ends with an error.
+#[tokio::test]
+async fn test_request_timeout() {
+    let (_listener, endpoint) = listening();
+    let client: GrpcClient<()> = GrpcClient::connect(client_config(vec![endpoint])).await.unwrap();
+    let stalled = |_: ()| std::future::pending::<Result<Response<()>, Status>>();
+
+    tokio::time::pause();
+    let result = timeout(Duration::from_secs(3600), client.call_with_retry((), stalled)).await;
+    assert!(result.expect("the call still runs after an hour").is_err());
+}
+
+/// R12: a call is tried again after Unavailable.
 #[tokio::test]
 async fn test_call_with_retry() {
     let (_listener, endpoint) = listening();

@@ -1,11 +1,13 @@
-//! The timed workload: unary calls over the loopback.
+//! The measured workload: unary calls over the loopback.
 
 use ex08::proto::CreateTaskRequest;
 use ex08::proto::GetTaskRequest;
 use ex08::proto::task_service_client::TaskServiceClient;
 use ex08::{GrpcServerBuilder, GrpcServerConfig};
-use runner::Work;
 use runner::aio::{Flavor, Runtime};
+use runner::{Work, polling};
+use std::net::TcpListener;
+use tonic::transport::Channel;
 
 runner::workloads! { unary }
 
@@ -13,14 +15,7 @@ runner::workloads! { unary }
 fn unary(size: usize) -> Work {
     let runtime = Runtime::new(Flavor::CurrentThread);
     let (mut client, ids) = runtime.block_on(async {
-        let config = GrpcServerConfig {
-            listen_addr: "127.0.0.1:0".to_owned(),
-            ..GrpcServerConfig::default()
-        };
-        let server = GrpcServerBuilder::new(config).build().await.expect("the loopback");
-        let address = format!("http://{}", server.local_addr());
-        runner::task::spawn(server.serve());
-        let mut client = TaskServiceClient::connect(address).await.expect("the server");
+        let mut client = start_server().await;
         let mut ids = Vec::new();
         for title in ["a", "b", "c"] {
             let request = CreateTaskRequest {
@@ -43,4 +38,26 @@ fn unary(size: usize) -> Work {
             sum
         })
     })
+}
+
+/// Starts a server on a free port, and returns a client.
+async fn start_server() -> TaskServiceClient<Channel> {
+    let listener = TcpListener::bind("127.0.0.1:0").expect("the loopback");
+    let address = listener.local_addr().expect("an address");
+    drop(listener);
+
+    let config = GrpcServerConfig {
+        listen_addr: address.to_string(),
+        ..GrpcServerConfig::default()
+    };
+    let server = GrpcServerBuilder::new(config).build().await.expect("`build` failed");
+    runner::task::spawn(server.serve());
+
+    for _ in 0..polling::max_polls() {
+        if let Ok(client) = TaskServiceClient::connect(format!("http://{address}")).await {
+            return client;
+        }
+        tokio::time::sleep(polling::INTERVAL).await;
+    }
+    panic!("no server listens at `listen_addr`");
 }

@@ -1,24 +1,24 @@
 //! `AuthInterceptor`, alone and in a server.
 
 use super::tasks::titled;
-use super::{Authenticate, Client, await_response, client, from_tonic, lock, start};
+use super::{Authenticate, Client, await_response, client, from_tonic, lock, start_built};
 use ex08::{AuthError, AuthInterceptor, Claims, GrpcServerBuilder, GrpcServerConfig, Interceptor, TokenValidator};
-use ex08_protocol::{Auth, ClaimsView, Code, Validity};
+use ex08_protocol::{Code, Validity};
 use std::sync::{Arc, Mutex};
 use tonic::Request;
 
-/// The Unix time of the year 3000, in seconds.
-const FAR_FUTURE: i64 = 32_503_680_000;
+/// A Unix time that is far in the future, whether it is read as seconds or milliseconds.
+const FAR_FUTURE: i64 = 4_000_000_000_000;
 
 /// Gives the result that the script has set, whatever the token.
-pub(super) struct Validator(pub(super) Arc<Mutex<Validity>>);
+struct Validator(Arc<Mutex<Validity>>);
 
 impl TokenValidator for Validator {
     fn validate(&self, token: &str) -> Result<Claims, AuthError> {
         match *lock(&self.0) {
             Validity::Valid => Ok(Claims {
                 subject: token.to_owned(),
-                roles: vec!["writer".into(), "reader".into()],
+                roles: vec!["admin".into(), "user".into()],
                 expires_at: FAR_FUTURE,
             }),
             Validity::Invalid => Err(AuthError::InvalidToken("unknown token".into())),
@@ -46,27 +46,20 @@ pub(super) fn new_interceptor(validity: &Arc<Mutex<Validity>>) -> Authenticate {
     Box::new(move |header| intercept(&interceptor, header))
 }
 
-/// Passes a request with `header` to `interceptor`. Returns the code and the added claims.
-fn intercept(interceptor: &AuthInterceptor, header: Option<String>) -> Auth {
+/// Passes a request with `header` to `interceptor`.
+fn intercept(interceptor: &AuthInterceptor, header: Option<String>) -> Code {
     let mut request = with_header((), header);
-    let code = match interceptor.intercept_request(&mut request) {
+    match interceptor.intercept_request(&mut request) {
         Ok(()) => Code::Ok,
         Err(status) => from_tonic(status.code()),
-    };
-
-    let claims = request.extensions().get::<Claims>().map(|claims| ClaimsView {
-        subject: claims.subject.clone(),
-        roles: claims.roles.clone(),
-        expires_at: claims.expires_at,
-    });
-    Auth { code, claims }
+    }
 }
 
 /// Starts a server with an `AuthInterceptor` whose validator follows `validity`. Returns a client.
 pub(super) async fn start_server(config: GrpcServerConfig, validity: &Arc<Mutex<Validity>>) -> Client {
     let interceptor = AuthInterceptor::new(Arc::new(Validator(Arc::clone(validity))));
-    let builder = GrpcServerBuilder::new(config).with_interceptor(interceptor);
-    client(start(builder).await)
+    let builder = GrpcServerBuilder::new(config.clone()).with_interceptor(interceptor);
+    client(start_built(builder, &config).await)
 }
 
 /// Returns whether `CreateTask` succeeds with this `authorization` header.

@@ -2,7 +2,7 @@
 
 use super::tasks::{create, list, titled};
 use super::{Client, config, start};
-use ex08::{Connection, GrpcClient, GrpcClientConfig, GrpcServerBuilder, LoadBalancingStrategy, RetryPolicy};
+use ex08::{Connection, GrpcClient, GrpcClientConfig, LoadBalancingStrategy, RetryPolicy};
 use ex08_protocol::Balance;
 use runner::aio::Runtime;
 use runner::schedule::{Raced, Schedule};
@@ -95,7 +95,7 @@ pub(super) async fn balance(strategy: Balance, servers: u8, count: u16, held: Ve
 pub(super) async fn spread(calls: u8) -> Vec<u32> {
     let mut addresses = Vec::new();
     for _ in 0..2 {
-        addresses.push(start(GrpcServerBuilder::new(config())).await);
+        addresses.push(start(config()).await);
     }
     let endpoints: Vec<String> = addresses.iter().map(|address| format!("http://{address}")).collect();
     let Ok(client) = GrpcClient::<Client>::connect(client_config(endpoints.clone())).await else {
@@ -110,7 +110,7 @@ pub(super) async fn spread(calls: u8) -> Vec<u32> {
 
     let mut counts = Vec::new();
     for (address, endpoint) in addresses.into_iter().zip(endpoints) {
-        let count = match list(super::client(address), None).await {
+        let count = match list(super::client(address)).await {
             Ok(tasks) => tasks.iter().filter(|task| task.title == endpoint).count() as u32,
             Err(_) => u32::MAX,
         };

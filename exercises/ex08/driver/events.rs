@@ -5,8 +5,8 @@ use ex08::proto::{Task, TaskEvent};
 use ex08_protocol::{Code, State};
 use tonic::Streaming;
 
-/// Returns whether the status of `task` ends a watch.
-fn is_final(task: &Task) -> bool {
+/// Returns whether the status of `task` may end a watch.
+pub(super) fn is_final(task: &Task) -> bool {
     task.status >= status_number(State::Completed)
 }
 
@@ -16,11 +16,11 @@ pub(super) async fn next_task(events: &mut Streaming<TaskEvent>) -> Result<Optio
     Ok(event.map(|event| event.task.unwrap_or_default()))
 }
 
-/// Reads `count` events. After a final status the stream should end, so the reading goes on.
+/// Reads `count` events.
 /// Returns the tasks of the events, and the code that ended the stream or else `StillOpen`.
 pub(super) async fn read(events: &mut Streaming<TaskEvent>, count: u16) -> (Vec<Task>, Code) {
     let mut tasks = Vec::new();
-    while tasks.len() < usize::from(count) || tasks.last().is_some_and(is_final) {
+    while tasks.len() < usize::from(count) {
         match next_task(events).await {
             Ok(Some(task)) => tasks.push(task),
             Ok(None) => return (tasks, Code::Ok),

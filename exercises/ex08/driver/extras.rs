@@ -1,8 +1,8 @@
 //! The auxiliary services of a server: health and reflection.
 
-use super::{await_response, channel, config, start};
+use super::{await_response, channel, config, start_built};
 use ex08::GrpcServerBuilder;
-use ex08_protocol::{Code, Enabled};
+use ex08_protocol::Code;
 use tonic::transport::Channel;
 use tonic_health::pb::HealthCheckRequest;
 use tonic_health::pb::health_check_response::ServingStatus;
@@ -14,79 +14,44 @@ use tonic_reflection::pb::v1::server_reflection_response::MessageResponse;
 
 /// The name of the task service on the wire.
 const TASK_SERVICE: &str = "taskservice.TaskService";
-/// The name of the health service on the wire.
-const HEALTH_SERVICE: &str = "grpc.health.v1.Health";
 
-/// Starts a server, and queries its health and reflection services. Returns each query with its
-/// code.
-pub(super) async fn extras(health: Enabled, reflection: Enabled) -> Vec<(String, Code)> {
-    let channel = channel(start(builder(health, reflection)).await);
-
-    let mut results = Vec::new();
-    for service in ["", TASK_SERVICE] {
-        results.push((format!("health of '{service}'"), check_health(&channel, service).await));
-    }
-    results.push(("list services".into(), list_services(&channel).await));
-
-    let mut described = vec![TASK_SERVICE];
-    if health != Enabled::No {
-        described.push(HEALTH_SERVICE);
-    }
-    for symbol in described {
-        results.push((format!("describe {symbol}"), describe(&channel, symbol).await));
-    }
-    results
-}
-
-/// Returns a builder in which the two services are enabled in the given ways.
-fn builder(health: Enabled, reflection: Enabled) -> GrpcServerBuilder {
+/// Starts a server, and returns whether its health and reflection services answer. The
+/// configuration and the builder agree, because the text does not say which of them wins.
+pub(super) async fn extras(health: bool, reflection: bool) -> (bool, bool) {
     let mut config = config();
-    config.enable_health_check = matches!(health, Enabled::ByConfig | Enabled::ByBoth);
-    config.enable_reflection = matches!(reflection, Enabled::ByConfig | Enabled::ByBoth);
+    config.enable_health_check = health;
+    config.enable_reflection = reflection;
 
-    let mut builder = GrpcServerBuilder::new(config);
-    if matches!(reflection, Enabled::ByBuilder | Enabled::ByBoth) {
+    let mut builder = GrpcServerBuilder::new(config.clone());
+    if reflection {
         builder = builder.with_reflection();
     }
-    if matches!(health, Enabled::ByBuilder | Enabled::ByBoth) {
+    if health {
         builder = builder.with_health_check();
     }
-    builder
+    let channel = channel(start_built(builder, &config).await);
+
+    let is_healthy = is_serving(&channel, "").await || is_serving(&channel, TASK_SERVICE).await;
+    (is_healthy, lists_the_task_service(&channel).await)
 }
 
-/// Returns `Ok` if the health service reports `service` as `SERVING`.
-async fn check_health(channel: &Channel, service: &str) -> Code {
+/// Returns whether the health service reports `service` as `SERVING`.
+async fn is_serving(channel: &Channel, service: &str) -> bool {
     let mut client = HealthClient::new(channel.clone());
     let request = HealthCheckRequest {
         service: service.to_owned(),
     };
 
-    match await_response(client.check(request)).await {
-        Ok(response) if response.get_ref().status() == ServingStatus::Serving => Code::Ok,
-        Ok(_) => Code::WrongResponse,
-        Err(code) => code,
-    }
+    let response = await_response(client.check(request)).await;
+    response.is_ok_and(|response| response.get_ref().status() == ServingStatus::Serving)
 }
 
-/// Returns `Ok` if reflection lists the task service.
-async fn list_services(channel: &Channel) -> Code {
-    let services = match reflect(channel, MessageRequest::ListServices(String::new())).await {
-        Ok(Some(MessageResponse::ListServicesResponse(list))) => list.service,
-        Ok(_) => return Code::WrongResponse,
-        Err(code) => return code,
+async fn lists_the_task_service(channel: &Channel) -> bool {
+    let response = reflect(channel, MessageRequest::ListServices(String::new())).await;
+    let Ok(Some(MessageResponse::ListServicesResponse(list))) = response else {
+        return false;
     };
-
-    let is_listed = services.iter().any(|service| service.name == TASK_SERVICE);
-    if is_listed { Code::Ok } else { Code::WrongResponse }
-}
-
-/// Returns `Ok` if reflection finds the file that defines `symbol`.
-async fn describe(channel: &Channel, symbol: &str) -> Code {
-    match reflect(channel, MessageRequest::FileContainingSymbol(symbol.into())).await {
-        Ok(Some(MessageResponse::FileDescriptorResponse(_))) => Code::Ok,
-        Ok(_) => Code::WrongResponse,
-        Err(code) => code,
-    }
+    list.service.iter().any(|service| service.name == TASK_SERVICE)
 }
 
 /// Sends one reflection request and returns its response.

@@ -1,14 +1,9 @@
 //! `HealthCheckService`, without a server.
 
 use ex08::{HealthCheckService, HealthStatus};
-use ex08_protocol::{Health, HealthAfterRace, HealthCall};
-use runner::aio::Runtime;
-use runner::schedule::{Raced, Schedule};
+use ex08_protocol::{Health, HealthCall};
 use std::time::Duration;
 use tokio::sync::broadcast::Receiver;
-
-/// The name of the service in races.
-const RACED: &str = "a";
 
 fn to_api(health: Health) -> HealthStatus {
     match health {
@@ -20,9 +15,9 @@ fn to_api(health: Health) -> HealthStatus {
 
 fn from_api(status: HealthStatus) -> Health {
     match status {
-        HealthStatus::Unknown => Health::Unknown,
         HealthStatus::Serving => Health::Serving,
         HealthStatus::NotServing => Health::NotServing,
+        _ => Health::Unknown,
     }
 }
 
@@ -40,16 +35,17 @@ pub(super) async fn run_calls(calls: Vec<HealthCall>) -> Vec<Vec<Health>> {
             HealthCall::Watch(name) => watchers.push((index, service.watch(&name))),
             HealthCall::WatchAndDrop(name) => drop(service.watch(&name)),
         }
-    }
 
-    for (index, watcher) in watchers {
-        results[index] = drain(watcher).await;
+        // Watchers keep up, so that a channel of any capacity suffices.
+        for (index, watcher) in &mut watchers {
+            results[*index].extend(drain(watcher).await);
+        }
     }
     results
 }
 
 /// Returns the statuses that `watcher` receives until no more come.
-async fn drain(mut watcher: Receiver<HealthStatus>) -> Vec<Health> {
+async fn drain(watcher: &mut Receiver<HealthStatus>) -> Vec<Health> {
     const SILENCE: Duration = Duration::from_millis(20);
 
     // On a paused clock, the timeout fires only once forwarding tasks are idle.
@@ -60,47 +56,4 @@ async fn drain(mut watcher: Receiver<HealthStatus>) -> Vec<Health> {
     }
     tokio::time::resume();
     changes
-}
-
-/// Sets the status of the raced service to `health`. Without a status, returns a new watcher.
-async fn set_or_watch(service: &HealthCheckService, health: Option<Health>) -> Option<Receiver<HealthStatus>> {
-    let Some(health) = health else {
-        return Some(service.watch(RACED));
-    };
-    service.set_status(RACED, to_api(health)).await;
-    None
-}
-
-/// Runs two calls of [`set_or_watch`] at once. Returns for each call the status after the race, and
-/// the last status that a watcher receives: the call's own watcher, or else a spare one.
-pub(super) fn race(
-    runtime: &Runtime,
-    first: Option<Health>,
-    second: Option<Health>,
-    schedule: Schedule,
-) -> Raced<HealthAfterRace> {
-    let service = &runtime.block_on(async { HealthCheckService::new() });
-    let watch_twice = || runtime.block_on(async { vec![service.watch(RACED), service.watch(RACED)] });
-
-    // If `watch` takes part, an earlier watcher would hide a race for the service's first entry.
-    let both_set = first.is_some() && second.is_some();
-    let mut spare_watchers = if both_set { watch_twice() } else { Vec::new() };
-
-    let raced = runtime.race(
-        schedule,
-        || set_or_watch(service, first),
-        || set_or_watch(service, second),
-    );
-    let status = from_api(runtime.block_on(service.get_status(RACED)));
-
-    if !both_set {
-        spare_watchers = watch_twice();
-        runtime.block_on(service.set_status(RACED, HealthStatus::NotServing));
-    }
-
-    raced.map(|own_watcher| {
-        let watcher = own_watcher.or_else(|| spare_watchers.pop());
-        let last_received = watcher.and_then(|watcher| runtime.block_on(drain(watcher)).pop());
-        HealthAfterRace { status, last_received }
-    })
 }

@@ -1,11 +1,10 @@
 //! Metrics and the `completed` hook.
 
-use super::auth::Validator;
 use super::tasks::{call, create_any, update, update_message};
 use super::watches::watch;
-use super::{Client, client, config, from_tonic, lock, start, wait_for};
-use ex08::{AuthInterceptor, GrpcServerBuilder, Interceptor, LoggingInterceptor, MetricsCollector, MetricsInterceptor};
-use ex08_protocol::{Code, Input, Method, Metrics, State, Validity};
+use super::{Client, client, config, from_tonic, lock, start_built, wait_for};
+use ex08::{GrpcServerBuilder, Interceptor, MetricsCollector, MetricsInterceptor};
+use ex08_protocol::{Code, Input, Method, Metrics, State};
 use runner::sorting::sort;
 use std::sync::atomic::{AtomicBool, AtomicI64, Ordering::SeqCst};
 use std::sync::{Arc, Mutex};
@@ -80,28 +79,15 @@ impl Interceptor for Completions {
     }
 }
 
-/// Returns the names of the library's three interceptors.
-pub(super) fn names() -> Vec<String> {
-    let validator = Validator(Arc::new(Mutex::new(Validity::Valid)));
-    let auth = AuthInterceptor::new(Arc::new(validator));
-    let metrics = MetricsInterceptor::new(Arc::new(Collector::default()));
-    let logging = LoggingInterceptor::new();
-
-    vec![
-        logging.name().to_owned(),
-        auth.name().to_owned(),
-        metrics.name().to_owned(),
-    ]
-}
-
 /// Starts a server with a `MetricsInterceptor` and then [`Completions`]. Returns their collector,
 /// and a client.
 async fn measured_server() -> (Arc<Collector>, Client) {
     let collector = Arc::new(Collector::default());
-    let builder = GrpcServerBuilder::new(config())
+    let config = config();
+    let builder = GrpcServerBuilder::new(config.clone())
         .with_interceptor(MetricsInterceptor::new(Arc::<Collector>::clone(&collector)))
         .with_interceptor(Completions(Arc::clone(&collector)));
-    (collector, client(start(builder).await))
+    (collector, client(start_built(builder, &config).await))
 }
 
 /// Creates a task on a server with metrics, makes the `calls`, and returns what was recorded.

@@ -10,23 +10,23 @@ use std::time::Duration;
 use tokio::time::Instant;
 use tonic::{Response, Status};
 
-/// The duration of an attempt with the code `NoResponse`, which exceeds every timeout.
-const STALL_MS: u64 = 600_000;
+/// A timeout that no script reaches, whether it limits each attempt or the whole call.
+const DAY_MS: u64 = 86_400_000;
 
-/// Makes the same call twice through one client. Attempts take `attempt_ms`, and fail with each of
-/// the `codes` before one succeeds.
-pub(super) async fn retry(policy: Policy, attempt_ms: u64, codes: Vec<Code>) -> Vec<RetriedCall> {
+/// Makes the same call twice through one client. Attempts fail with `codes`, and then succeed.
+pub(super) async fn retry(policy: Policy, codes: Vec<Code>) -> Vec<RetriedCall> {
     let (_listeners, endpoints) = listen(1);
     let Ok(client) = GrpcClient::<()>::connect(retrying_config(&policy, endpoints)).await else {
         return vec![RetriedCall {
-            outcome: Outcome::ConnectionFailed,
-            intervals_ms: Vec::new(),
+            outcome: Outcome::OtherError,
+            attempts: 0,
+            waits_ms: Vec::new(),
         }];
     };
 
     tokio::time::pause();
-    let first = timed_call(&client, attempt_ms, codes.clone()).await;
-    let second = timed_call(&client, attempt_ms, codes).await;
+    let first = timed_call(&client, codes.clone()).await;
+    let second = timed_call(&client, codes).await;
     tokio::time::resume();
 
     vec![first, second]
@@ -36,7 +36,7 @@ pub(super) async fn retry(policy: Policy, attempt_ms: u64, codes: Vec<Code>) -> 
 fn retrying_config(policy: &Policy, endpoints: Vec<String>) -> GrpcClientConfig {
     let mut config = client_config(endpoints);
     config.connection_pool_size = 1;
-    config.request_timeout_ms = policy.request_timeout_ms;
+    config.request_timeout_ms = DAY_MS;
     config.retry_policy = RetryPolicy {
         max_retries: policy.max_retries,
         initial_backoff_ms: policy.initial_backoff_ms,
@@ -48,7 +48,7 @@ fn retrying_config(policy: &Policy, endpoints: Vec<String>) -> GrpcClientConfig 
 }
 
 /// Calls `call_with_retry` once, and measures the time from each attempt to the next.
-async fn timed_call(client: &GrpcClient<()>, attempt_ms: u64, codes: Vec<Code>) -> RetriedCall {
+async fn timed_call(client: &GrpcClient<()>, codes: Vec<Code>) -> RetriedCall {
     let starts = Arc::new(Mutex::new(Vec::new()));
     let shared_starts = Arc::clone(&starts);
     let attempt = move |request: u32| {
@@ -57,31 +57,27 @@ async fn timed_call(client: &GrpcClient<()>, attempt_ms: u64, codes: Vec<Code>) 
         starts.push(Instant::now());
 
         trace::message("client", "server", format_args!("attempt {}", starts.len()));
-        respond(request, attempt_ms, code)
+        respond(request, code)
     };
 
     let any_request = 7_u32;
     let outcome = outcome(client.call_with_retry(any_request, attempt).await);
     trace::local("client", format_args!("{outcome:?}"));
 
-    // The last interval ends with the return.
-    let mut times = lock(&starts);
-    times.push(Instant::now());
-    let intervals_ms = times.windows(2).map(|pair| milliseconds(pair[1] - pair[0])).collect();
-    RetriedCall { outcome, intervals_ms }
+    let times = lock(&starts);
+    let waits_ms = times.windows(2).map(|pair| milliseconds(pair[1] - pair[0])).collect();
+    RetriedCall {
+        outcome,
+        attempts: times.len(),
+        waits_ms,
+    }
 }
 
-/// Plays the server in one attempt: answers with `code` after `attempt_ms`. For `NoResponse`, the
-/// answer is a success that comes far too late.
-async fn respond(request: u32, attempt_ms: u64, code: Code) -> Result<Response<u32>, Status> {
-    let duration_ms = if code == Code::NoResponse { STALL_MS } else { attempt_ms };
-    if duration_ms > 0 {
-        tokio::time::sleep(Duration::from_millis(duration_ms)).await;
-    }
-
+/// Plays the server in one attempt: answers with `code`.
+async fn respond(request: u32, code: Code) -> Result<Response<u32>, Status> {
     trace::message("server", "client", format_args!("{code:?}"));
     match code {
-        Code::Ok | Code::NoResponse => Ok(Response::new(request)),
+        Code::Ok => Ok(Response::new(request)),
         _ => Err(Status::new(to_tonic(code), "scripted failure")),
     }
 }
@@ -96,7 +92,7 @@ fn outcome(result: Result<u32, ClientError>) -> Outcome {
         Err(ClientError::GrpcError(status)) => Outcome::GrpcError(from_tonic(status.code())),
         Err(ClientError::RetriesExhausted) => Outcome::RetriesExhausted,
         Err(ClientError::Timeout) => Outcome::Timeout,
-        Err(ClientError::ConnectionFailed(_)) => Outcome::ConnectionFailed,
+        Err(_) => Outcome::OtherError,
     }
 }
 

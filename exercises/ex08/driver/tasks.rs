@@ -43,14 +43,10 @@ pub(super) async fn get(mut client: Client, id: String) -> Result<Task, Code> {
     Ok(response.into_inner())
 }
 
-/// Reads the whole list of tasks, or of the tasks with the status `state`.
-pub(super) async fn list(mut client: Client, state: Option<State>) -> Result<Vec<Task>, Code> {
-    let request = ListTasksRequest {
-        status: state.map(status_number),
-    };
-
+/// Reads the whole list of tasks.
+pub(super) async fn list(mut client: Client) -> Result<Vec<Task>, Code> {
     let read_all = async move {
-        let mut stream = client.list_tasks(request).await?.into_inner();
+        let mut stream = client.list_tasks(ListTasksRequest {}).await?.into_inner();
         let mut tasks = Vec::new();
         while let Some(task) = stream.message().await? {
             tasks.push(task);
@@ -127,9 +123,9 @@ pub(super) async fn update_at_once(mut client: Client, updates: Vec<TaskUpdate>)
 }
 
 /// Calls `method` on the task `id`, and returns the response's metadata. Unless `is_valid`, the
-/// call has an empty title or an unknown ID. `StreamUpdates` completes the task.
+/// call names an unknown task. `StreamUpdates` completes the task.
 pub(super) async fn call(client: &mut Client, method: Method, id: &str, is_valid: bool) -> Result<MetadataMap, Code> {
-    let title = String::from(if is_valid { "a" } else { "" });
+    let title = "b".to_owned();
     let target = String::from(if is_valid { id } else { UNKNOWN_ID });
 
     match method {
@@ -147,14 +143,14 @@ pub(super) async fn call(client: &mut Client, method: Method, id: &str, is_valid
             Ok(response.metadata().clone())
         }
         Method::ListTasks => {
-            let mut response = await_response(client.list_tasks(ListTasksRequest { status: None })).await?;
+            let mut response = await_response(client.list_tasks(ListTasksRequest {})).await?;
             while await_response(response.get_mut().message()).await?.is_some() {}
             Ok(response.metadata().clone())
         }
         Method::StreamUpdates => {
             // The first update succeeds, so that the final status can only be in the trailers.
             let updates = vec![
-                update_message(id.to_owned(), State::Completed),
+                update_message(id.to_owned(), State::InProgress),
                 update_message(target, State::Completed),
             ];
             let events_and_end = updates.len() as u16 + 1;

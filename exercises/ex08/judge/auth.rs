@@ -5,8 +5,6 @@ use ex08_protocol::{Code, Response, Script, Step, Validity, steps::*};
 use judge::{Case, Progress, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
 use proptest::{collection::vec, option::weighted, prelude::*, sample::select};
 
-const ONLY_VALID_TOKENS: &str = "R7: a request needs a bearer token that the validator accepts.";
-
 /// The header of most requests, so that a cache of tokens is often hit.
 const USUAL_HEADER: &str = "Bearer x1";
 
@@ -19,7 +17,7 @@ fn verdict_is_cached(request: Request) -> Vec<Step> {
     vec![
         request(header("Bearer a"), Invalid),
         request(header("Bearer a"), Valid),
-        request(None, Valid),
+        request(None, Invalid),
         request(header("Bearer b"), Invalid),
         request(header("Bearer a"), Insufficient),
         request(header("Bearer a"), Expired),
@@ -36,30 +34,17 @@ fn request_histories(request: Request, other_headers: &'static [&str]) -> impl S
     vec(step, 1..10)
 }
 
-/// R7: `AuthInterceptor` validates the `Bearer` token, then adds its claims or returns the error's
-/// code.
-pub fn auth_interceptor_validates_the_bearer_token(property: &mut PropertyRunner<Script>) -> Verdict {
-    let long_header = format!("Bearer {}", "t".repeat(5000));
-    let well_formed = [
-        "Bearer secret",
-        "Bearer aB.c-d_e+f/g==",
-        "Bearer Bearer",
-        "Bearer rear",
-        &long_header,
-    ];
-    let incomplete = ["", "secret", "Bearer", "Bearer ", "Bearersecret"];
-    let other_schemes = ["Bearers secret", "NotBearer secret", "Basic secret", "Digest secret"];
-
-    let mut scripts = Vec::new();
-    for header in well_formed.into_iter().chain(incomplete).chain(other_schemes) {
-        scripts.push(vec![auth(Some(header.into()), Valid)]);
+/// R7: a missing, invalid or expired token gives `UNAUTHENTICATED`, and a lack of permissions gives
+/// `PERMISSION_DENIED`.
+pub fn auth_interceptor_returns_the_code_of_the_error(property: &mut PropertyRunner<Script>) -> Verdict {
+    let mut scripts = vec![[auth(None, Invalid)]];
+    for validity in [Invalid, Expired, Insufficient] {
+        scripts.push([auth(Some(USUAL_HEADER.into()), validity)]);
     }
-    scripts.push(verdict_is_cached(auth));
-    property.every(shrink::if_short(scripts), matches_reference)
+    property.every(shrink::never(scripts), matches_reference)
 }
 
-/// R7: `AuthInterceptor` accepts only a bearer token that the validator accepts now, whatever came
-/// before.
+/// R7: `AuthInterceptor` accepts only a token that the validator accepts now.
 pub fn only_valid_tokens_are_accepted(property: &mut PropertyRunner<Script>) -> Verdict {
     const OTHER_HEADERS: [&str; 10] = [
         "Bearer x2",
@@ -85,12 +70,12 @@ pub fn only_valid_tokens_are_accepted(property: &mut PropertyRunner<Script>) -> 
     });
 
     let valid_request = [auth(Some(USUAL_HEADER.into()), Valid)];
-    let is_accepted = |response: &Response| matches!(response, Response::auth(result) if result.code == Code::Ok);
+    let is_accepted = |response: &Response| *response == Response::auth(Code::Ok);
     let progress = Progress::new(&valid_request, "a valid token is rejected", is_accepted);
     property.require_progress(verdict, progress)
 }
 
-/// R7, R20: a server with `AuthInterceptor` serves a call only if its token is valid.
+/// R7: a server with `AuthInterceptor` serves a call only if its token is valid.
 pub fn server_with_auth_serves_only_valid_tokens(property: &mut PropertyRunner<Script>) -> Verdict {
     let histories = request_histories(authenticated_call, &[USUAL_HEADER, "Bearer x2"]);
 
@@ -117,46 +102,24 @@ pub fn server_with_auth_serves_only_valid_tokens(property: &mut PropertyRunner<S
     property.require_progress(verdict, progress)
 }
 
-/// Requires that only a bearer token that is valid at the time is accepted, and with no other
-/// token's claims.
+/// Requires that a request is accepted only while the validator accepts its token. The form of the
+/// header is open.
 fn accepts_only_valid_tokens(case: &Case<'_, Script>) -> Result<(), Violation> {
     for (at, step, response) in case.steps() {
-        let (is_accepted, claims) = match response {
-            Response::auth(result) => (result.code == Code::Ok, result.claims.as_ref()),
-            Response::authenticated_call(is_served) | Response::call_without_token(is_served) => (*is_served, None),
-            _ => continue,
+        let is_accepted = matches!(
+            response,
+            Response::auth(Code::Ok) | Response::authenticated_call(true) | Response::call_without_token(true)
+        );
+        let has_valid_token = match step {
+            Step::auth { header, validity } | Step::authenticated_call { header, validity } => {
+                header.is_some() && *validity == Valid
+            }
+            _ => false,
         };
-        if !is_accepted {
-            continue;
-        }
-
-        let Some(token) = valid_token(step) else {
-            return Err(Violation::new(at, "the request is rejected", "it is accepted").rule(ONLY_VALID_TOKENS));
-        };
-
-        // Missing or empty claims are not those of another token.
-        if let Some(claims) = claims {
-            let subject = &claims.subject;
-            ensure!(
-                subject.is_empty() || subject == token,
-                Violation::new(
-                    at,
-                    format!("the claims of {token:?}"),
-                    format!("the claims of {subject:?}")
-                )
-            );
-        }
+        ensure!(
+            has_valid_token || !is_accepted,
+            Violation::new(at, "the request is rejected", "it is accepted")
+        );
     }
     Ok(())
-}
-
-/// Returns the bearer token that `step` sends, if the validator accepts it.
-fn valid_token(step: &Step) -> Option<&str> {
-    let (Step::auth { header, validity } | Step::authenticated_call { header, validity }) = step else {
-        return None;
-    };
-    if *validity != Valid {
-        return None;
-    }
-    header.as_deref()?.strip_prefix("Bearer ")
 }

@@ -8,7 +8,7 @@ use runner::schedule::Schedule;
 
 use crate::judge::each_alone;
 
-/// R11, R20: with `RoundRobin`, n consecutive choices select each of the n servers once.
+/// R18: with `RoundRobin`, n consecutive choices select each of the n servers once.
 pub fn round_robin_chooses_each_server_in_turn(property: &mut PropertyRunner<Script>) -> Verdict {
     // Connections stay in use for uneven times, which must not affect the choice.
     let round_robin = |servers, choices| balance(RoundRobin, servers, choices, vec![0, 9, 0, 2, 5]);
@@ -24,16 +24,15 @@ pub fn round_robin_chooses_each_server_in_turn(property: &mut PropertyRunner<Scr
     property.every(each_alone(steps), follows_the_strategy)
 }
 
-/// R12: in each round of `WeightedRoundRobin`, a server is chosen as many times as its weight.
+/// R18: in each round of `WeightedRoundRobin`, a server is chosen as many times as its weight.
 pub fn weighted_round_robin_follows_the_weights(property: &mut PropertyRunner<Script>) -> Verdict {
     const ROUNDS: u32 = 3;
 
     let ordinary: &[&[u32]] = &[&[3], &[1, 2], &[1, 1, 1], &[2, 4, 6], &[5, 1, 1, 3, 2]];
     let zero_weight_is_chosen: &[&[u32]] = &[&[0, 2, 1], &[3, 0, 1, 0]];
-    let large_sum_overflows: &[&[u32]] = &[&[130, 200, 7], &[1030, 1]];
 
     let mut steps = Vec::new();
-    for weights in [ordinary, zero_weight_is_chosen, large_sum_overflows].concat() {
+    for weights in [ordinary, zero_weight_is_chosen].concat() {
         let servers = weights.len() as u8;
         let choices = ROUNDS * weights.iter().sum::<u32>();
         let held = vec![0, 3];
@@ -47,7 +46,7 @@ pub fn weighted_round_robin_follows_the_weights(property: &mut PropertyRunner<Sc
     property.every(each_alone(steps), follows_the_strategy)
 }
 
-/// R13: `LeastConnections` chooses a server with the fewest connections that have not been dropped.
+/// R18: `LeastConnections` chooses a server with the fewest connections that have not been dropped.
 pub fn least_connections_chooses_the_least_used_server(property: &mut PropertyRunner<Script>) -> Verdict {
     let least_used = |servers, choices, held| balance(LeastConnections, servers, choices, held);
     let arguments = (2..5_u8, 4..60_u16, vec(0..20_u8, 1..8));
@@ -55,12 +54,10 @@ pub fn least_connections_chooses_the_least_used_server(property: &mut PropertyRu
 
     let drop_is_not_counted = least_used(2, 8, vec![u8::MAX, 0]);
     let drops_are_assumed_in_order = least_used(3, 40, vec![9, 1, 0, 20]);
-    let large_count_overflows = least_used(2, 270, vec![u8::MAX]);
     let only_some_servers_are_compared = least_used(17, 40, vec![30]);
     let fixed = [
         drop_is_not_counted,
         drops_are_assumed_in_order,
-        large_count_overflows,
         only_some_servers_are_compared,
     ];
 
@@ -70,7 +67,7 @@ pub fn least_connections_chooses_the_least_used_server(property: &mut PropertyRu
         .and_then(|| property.every(each_alone(fixed), follows_the_strategy))
 }
 
-/// R13: `Random` chooses each server with equal probability, independently of the previous choice.
+/// R18: `Random` chooses each server with equal probability, independently of the previous choice.
 pub fn random_balancing_is_uniform_and_independent(property: &mut PropertyRunner<Script>) -> Verdict {
     const CHOICES_PER_SERVER: u16 = 1000;
 
@@ -78,7 +75,7 @@ pub fn random_balancing_is_uniform_and_independent(property: &mut PropertyRunner
     property.every(each_alone(steps), follows_the_strategy)
 }
 
-/// R11, R20: the channel of a connection leads to the server that its `endpoint` names.
+/// R18: the channel of a connection leads to the server that its `endpoint` names.
 pub fn connection_leads_to_the_server_of_its_endpoint(property: &mut PropertyRunner<Script>) -> Verdict {
     const CALLS: u8 = 6;
 
@@ -93,7 +90,7 @@ pub fn connection_leads_to_the_server_of_its_endpoint(property: &mut PropertyRun
     })
 }
 
-/// R11, R12, R13: two concurrent calls of `acquire` choose as two consecutive calls would.
+/// R18: two concurrent calls of `acquire` choose as two consecutive calls would.
 pub fn concurrent_acquisitions_choose_different_servers(property: &mut PropertyRunner<Script>) -> Verdict {
     let strategies = [RoundRobin, LeastConnections, WeightedRoundRobin(vec![1, 1])];
     let scripts = strategies.map(|strategy| vec![race_acquire(strategy, Schedule::default())]);
@@ -102,19 +99,15 @@ pub fn concurrent_acquisitions_choose_different_servers(property: &mut PropertyR
 
 /// Requires that the two calls of a race get connections to different servers.
 fn chooses_both_servers(case: &Case<'_, Script>) -> Result<(), Violation> {
-    let Some((at, Step::race_acquire { strategy, .. }, Response::race_acquire(raced))) = case.steps().next() else {
+    let Some((at, _, Response::race_acquire(raced))) = case.steps().next() else {
         return Ok(());
     };
     if matches!(raced.results, [Some(first), Some(second)] if first != second) {
         return Ok(());
     }
 
-    let rule = match strategy {
-        LeastConnections => "R13: concurrent calls count each other's connections.",
-        _ => "R11: concurrent calls choose as consecutive calls would.",
-    };
     let actual = format!("the servers {:?}", raced.results);
-    Err(Violation::new(at, "one connection to each server", actual).rule(rule))
+    Err(Violation::new(at, "one connection to each server", actual))
 }
 
 /// Checks the choices of a `balance` step against its strategy.

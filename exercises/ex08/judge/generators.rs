@@ -7,7 +7,7 @@ use ex08_protocol::{Slot, State, Step, steps::*};
 use proptest::collection::{btree_map, vec};
 use proptest::{prelude::*, sample::select};
 
-pub(super) const STATES: [State; 4] = [Pending, InProgress, Completed, Failed];
+const STATES: [State; 4] = [Pending, InProgress, Completed, Failed];
 
 /// Returns the step that creates a task with only a title.
 pub(super) fn task(title: &str) -> Step {
@@ -37,11 +37,6 @@ pub(super) fn any_create() -> impl Strategy<Value = Step> {
 /// Generates a few changes of the tasks in `slots`, to any status.
 pub(super) fn any_changes(slots: Range<Slot>) -> impl Strategy<Value = Vec<(Slot, State)>> {
     vec((slots, select(&STATES)), 1..5)
-}
-
-/// Generates a `list` step, with or without a filter.
-pub(super) fn any_list() -> impl Strategy<Value = Step> {
-    proptest::option::of(select(&STATES)).prop_map(list)
 }
 
 /// Generates a script that creates a number of tasks in the range `tasks`, and then has a number of

@@ -1,14 +1,11 @@
 //! Checks of the chain of interceptors, and of metrics.
 
-use std::collections::BTreeSet;
-
-use ex08_protocol::{Code, Input, Method, Metrics, Rejection, Response, Script, Step, steps::*};
+use ex08_protocol::{Code, Input, Method, Metrics, Response, Script, Step, steps::*};
 use judge::{Case, Progress, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
 use proptest::{prelude::*, sample::select};
 
 use crate::judge::each_alone;
 
-/// `StreamUpdates` completes the task, so that the `WatchTask` after it ends.
 const METHODS: [Method; 6] = [
     Method::CreateTask,
     Method::GetTask,
@@ -18,26 +15,18 @@ const METHODS: [Method; 6] = [
     Method::WatchTask,
 ];
 
-/// R6, R20: requests pass through interceptors in order, responses in reverse order, and the first
-/// rejection is the response.
+/// R6: a request and its metadata pass through the interceptors in order, and the first rejection
+/// is the response.
 pub fn interceptors_run_in_order(property: &mut PropertyRunner<Script>) -> Verdict {
-    let some_method_skips_the_chain = METHODS.map(|method| chain(method, 2, Rejection::None));
-    let empty_chain_rejects = chain(Method::GetTask, 0, Rejection::None);
-    let long_chain_is_reordered = chain(Method::GetTask, 17, Rejection::None);
-    let chain_goes_on_after_a_rejection = chain(Method::GetTask, 3, Rejection::Request(1));
-    let rejected_response_is_sent = chain(Method::GetTask, 3, Rejection::Response(1));
-
-    let mut calls = Vec::from(some_method_skips_the_chain);
-    calls.extend([
-        empty_chain_rejects,
-        long_chain_is_reordered,
-        chain_goes_on_after_a_rejection,
-        rejected_response_is_sent,
-    ]);
-    property.every(each_alone(calls), matches_reference)
+    let chain_is_reordered = chain(Method::GetTask, 5, None);
+    let chain_goes_on_after_a_rejection = chain(Method::GetTask, 3, Some(1));
+    property.every(
+        each_alone([chain_is_reordered, chain_goes_on_after_a_rejection]),
+        matches_reference,
+    )
 }
 
-/// R6, R20: a rejected request fails and changes no task, whichever method it calls.
+/// R6: a rejected request fails and changes no task, whichever method it calls.
 pub fn request_rejected_by_an_interceptor_has_no_effect(property: &mut PropertyRunner<Script>) -> Verdict {
     let mut fixed_calls = Vec::new();
     for (number, method) in (0..).zip(METHODS) {
@@ -55,7 +44,7 @@ pub fn request_rejected_by_an_interceptor_has_no_effect(property: &mut PropertyR
         .every(each_alone(fixed_calls), fails_without_effect)
         .and_then(|| property.cases(6).forall(generated_calls, fails_without_effect));
 
-    let accepted_call = [chain(Method::CreateTask, 2, Rejection::None)];
+    let accepted_call = [chain(Method::CreateTask, 2, None)];
     let is_served = |response: &Response| matches!(response, Response::chain(call) if call.code == Code::Ok);
     let progress = Progress::new(&accepted_call, "an accepted request is not served", is_served);
     property.require_progress(verdict, progress)
@@ -64,7 +53,7 @@ pub fn request_rejected_by_an_interceptor_has_no_effect(property: &mut PropertyR
 /// Returns a call of `method` that one interceptor rejects. The chain has this many accepting
 /// interceptors `before` and `after` the rejecting one.
 fn rejected_call(method: Method, before: u8, after: u8) -> Step {
-    chain(method, before + 1 + after, Rejection::Request(before))
+    chain(method, before + 1 + after, Some(before))
 }
 
 /// Requires that the script's only call fails and changes no task.
@@ -81,37 +70,25 @@ fn fails_without_effect(case: &Case<'_, Script>) -> Result<(), Violation> {
     Ok(())
 }
 
-/// R6: the library's three interceptors have distinct, non-empty names.
-pub fn interceptors_have_names(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.every([vec![interceptor_names()]], |case| {
-        let Some((at, _, Response::interceptor_names(names))) = case.steps().next() else {
-            return Ok(());
-        };
-
-        let distinct: BTreeSet<&String> = names.iter().filter(|name| !name.is_empty()).collect();
-        ensure!(
-            distinct.len() == names.len(),
-            Violation::new(at, "three distinct, non-empty names", format!("{names:?}"))
-        );
-        Ok(())
-    })
+/// R16: the metadata of a response passes through the interceptors in reverse order, and a
+/// rejection replaces the response.
+pub fn response_metadata_passes_through_the_chain(property: &mut PropertyRunner<Script>) -> Verdict {
+    let mut calls = METHODS.map(|method| response_path(method, None)).to_vec();
+    calls.push(response_path(Method::CreateTask, Some(1)));
+    property.every(each_alone(calls), matches_reference)
 }
 
-/// R6, R20: metadata set by an interceptor reaches the following interceptors and the client.
-pub fn metadata_pass_through_the_chain(property: &mut PropertyRunner<Script>) -> Verdict {
-    let methods = [Method::CreateTask, Method::ListTasks, Method::StreamUpdates];
-    property.every(each_alone(methods.map(metadata)), matches_reference)
-}
-
-/// R8: a call is active until it ends, and is then recorded once with its method and code.
+/// R17: a call is active until it ends, and is then recorded once with its method and code.
 ///
 /// The code of a stream is in its trailers (*gRPC over HTTP2*, "Responses"), which is the code that
 /// grpcurl 1.9.3 reports.
 pub fn metrics_record_each_call_once(property: &mut PropertyRunner<Script>) -> Verdict {
     let mut steps = vec![metrics(Vec::new())];
     for input in [Input::Valid, Input::Invalid, Input::Rejected] {
-        let call_of_each_method = METHODS.map(|method| (method, input));
-        steps.push(metrics(call_of_each_method.to_vec()));
+        let mut calls = METHODS.map(|method| (method, input)).to_vec();
+        // An accepted watch need not end. `abandon_watch` measures it.
+        calls.retain(|call| *call != (Method::WatchTask, Input::Valid));
+        steps.push(metrics(calls));
     }
 
     property

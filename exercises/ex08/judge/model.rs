@@ -1,9 +1,9 @@
 //! The model of the stored tasks, for the critical checks.
 //!
-//! The model follows the server's answers, so error codes, counts, timestamps and the order of
-//! lists do not matter. Only `CreateTask` and `GetTask` must succeed.
+//! The model follows the server's answers, so error codes do not matter.
+//! Only `CreateTask` and `GetTask` must succeed.
 
-use ex08_protocol::{Code, Imported, Response, Script, Slot, State, Step, TaskView};
+use ex08_protocol::{Code, Response, Script, Slot, State, Step, TaskView};
 use judge::{Case, Violation, ensure};
 use runner::Protocol;
 
@@ -55,47 +55,32 @@ impl Task {
     }
 }
 
-/// The task that the ID in a slot belongs to.
-#[derive(Clone, Copy)]
-enum Owner {
-    /// The task at this index of [`Store::tasks`].
-    Created(usize),
-    /// Some imported task, because an import may return its IDs in any order.
-    Imported,
-}
-
 /// The tasks that the server has acknowledged.
 #[derive(Default)]
 struct Store {
+    /// The task of each slot.
     tasks: Vec<Task>,
-    /// The owner of each slot.
-    owners: Vec<Owner>,
     /// Whether the answers no longer determine the server's tasks.
     is_uncertain: bool,
 }
 
 impl Store {
-    fn owner(&self, slot: Slot) -> Option<Owner> {
-        self.owners.get(usize::from(slot)).copied()
-    }
-
     /// Checks the `response` to the `step` at index `at` against the stored tasks.
     fn check(&self, at: usize, step: &Step, response: &Response) -> Result<(), Violation> {
         let wrong = |expected: &str| Violation::new(at, expected, Script::show(response));
 
         match (step, response) {
             (Step::create { title, .. }, Response::create(Err(_))) => {
-                let may_be_refused = title.is_empty() || title.len() > ORDINARY_TITLE_BYTES;
+                let may_be_refused = title.len() > ORDINARY_TITLE_BYTES;
                 ensure!(may_be_refused, wrong("a new task"));
-            }
-            (Step::import_oversized { titles }, Response::import_oversized(Ok(imported))) => {
-                let has_oversized_task = imported.id_count > titles.len() || imported.created as usize > titles.len();
-                ensure!(has_oversized_task, wrong("an error, or every task"));
             }
             (Step::get { slot }, Response::get(found)) => {
                 self.check_get(*slot, found).map_err(|expected| wrong(&expected))?;
             }
-            (Step::list { state }, Response::list(Ok(listed))) => self.check_list(at, *state, listed)?,
+            (Step::import { titles }, Response::import(Ok(ids))) => {
+                ensure!(*ids == titles.len(), wrong("an ID for each task"));
+            }
+            (_, Response::list(Ok(listed))) => self.check_list(at, listed)?,
             _ => {}
         }
         Ok(())
@@ -105,21 +90,15 @@ impl Store {
     fn check_get(&self, slot: Slot, found: &Result<TaskView, Code>) -> Result<(), String> {
         let found = found.as_ref().ok().map(Task::from_view);
 
-        match self.owner(slot) {
-            Some(Owner::Created(index)) if found.as_ref() != Some(&self.tasks[index]) => {
-                Err(format!("{:?}", self.tasks[index]))
-            }
-            Some(Owner::Imported) if !self.tasks.iter().any(|task| found.as_ref() == Some(task)) => {
-                Err("an imported task".to_owned())
-            }
+        match self.tasks.get(usize::from(slot)) {
+            Some(task) if found.as_ref() != Some(task) => Err(format!("{task:?}")),
             None if found.is_some() => Err("an error, because no task has this ID".to_owned()),
             _ => Ok(()),
         }
     }
 
-    /// Requires that `listed` has each task that matches `filter`, in any order. It may have other
-    /// stored tasks too, but no task twice.
-    fn check_list(&self, at: usize, filter: Option<State>, listed: &[TaskView]) -> Result<(), Violation> {
+    /// Requires that `listed` has each stored task once, in any order.
+    fn check_list(&self, at: usize, listed: &[TaskView]) -> Result<(), Violation> {
         let mut unlisted: Vec<&Task> = self.tasks.iter().collect();
         for found in listed.iter().map(Task::from_view) {
             let Some(index) = unlisted.iter().position(|task| **task == found) else {
@@ -129,12 +108,8 @@ impl Store {
             unlisted.remove(index);
         }
 
-        for task in unlisted {
-            let matches_filter = filter.is_none_or(|state| task.status == state.name());
-            ensure!(
-                !matches_filter,
-                Violation::new(at, format!("a list with {task:?}"), "it is missing")
-            );
+        if let Some(task) = unlisted.first() {
+            return Err(Violation::new(at, format!("a list with {task:?}"), "it is missing"));
         }
         Ok(())
     }
@@ -150,12 +125,11 @@ impl Store {
                 },
                 Response::create(Ok(_)),
             ) => {
-                self.owners.push(Owner::Created(self.tasks.len()));
                 self.tasks.push(Task::pending(title, description, metadata));
             }
-            (Step::import { titles }, Response::import(Ok(imported))) => self.add_imported(titles, *imported),
-            // The server has no size limit. The model does not hold so large a task.
-            (_, Response::import_oversized(Ok(_))) => self.is_uncertain = true,
+            (Step::import { titles }, Response::import(Ok(_))) => self.add_imported(titles),
+            // A failed import may have created some of its tasks.
+            (_, Response::import(Err(_))) => self.is_uncertain = true,
             (Step::update { changes }, Response::update(events)) => {
                 let answered = events.tasks.len().min(changes.len());
                 self.change(&changes[..answered]);
@@ -172,24 +146,19 @@ impl Store {
     }
 
     /// Stores the tasks of a successful import, with the fields that the driver gives them.
-    fn add_imported(&mut self, titles: &[String], imported: Imported) {
+    fn add_imported(&mut self, titles: &[String]) {
         let metadata = [("k".to_owned(), "v".to_owned())];
         for title in titles {
             self.tasks.push(Task::pending(title, "imported", &metadata));
         }
-
-        // The driver gives a slot to each returned ID. The bound limits the judge's memory.
-        let slots = self.owners.len().saturating_add(imported.id_count);
-        self.owners.resize(slots.min(Slot::MAX.into()), Owner::Imported);
     }
 
-    /// Sets the statuses of tasks. A change of an imported or unknown task makes the store
-    /// uncertain.
+    /// Sets the statuses of tasks. A change of an unknown task makes the store uncertain.
     fn change(&mut self, changes: &[(Slot, State)]) {
         for &(slot, state) in changes {
-            match self.owner(slot) {
-                Some(Owner::Created(index)) => self.tasks[index].status = state.name().to_owned(),
-                Some(Owner::Imported) | None => self.is_uncertain = true,
+            match self.tasks.get_mut(usize::from(slot)) {
+                Some(task) => task.status = state.name().to_owned(),
+                None => self.is_uncertain = true,
             }
         }
     }

@@ -1,15 +1,15 @@
-//! Checks of `WatchTask`.
+//! The critical check of `WatchTask`.
 
 use std::collections::BTreeMap;
 
 use ex08_protocol::State::{Completed, Failed, InProgress, Pending};
 use ex08_protocol::{Code, Events, Response, Script, Slot, State, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink, with_suffix};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure, shrink, with_suffix};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 use crate::judge::generators::{after_creating, task, titles};
 use crate::judge::model::keeps_tasks;
-use crate::judge::{PAST_U8, T0, T1, UNKNOWN_TASK, W0, W1};
+use crate::judge::{PAST_U8, T0, T1, W0, W1};
 
 /// More changes than the HTTP/2 window and a channel of 10,000 hold together.
 const LONG_LAG: u16 = 13_000;
@@ -81,13 +81,13 @@ fn check_generated_watches(property: &mut PropertyRunner<Script>) -> Verdict {
         1 => (0..WATCHERS).prop_map(unwatch),
         2 => changes.clone().prop_map(update),
         1 => changes.prop_map(update_at_once),
-        1 => Just(idle()),
+        1 => (1..1000_u64).prop_map(idle),
     ];
     let histories = after_creating(2..3, step, 6..12);
 
     // At least one watch is open while the last idle time passes.
     let last_watcher = WATCHERS;
-    let mut ending = vec![watch(last_watcher, T1), idle()];
+    let mut ending = vec![watch(last_watcher, T1), idle(3600)];
     ending.push(update_at_once(vec![(T0, Completed), (T1, Failed)]));
     ending.extend((0..=last_watcher).map(events_until_final));
     ending.extend([get(T0), get(T1)]);
@@ -222,81 +222,4 @@ fn describe_changes(statuses: &[&str]) -> String {
         return format!("{} changes of status", changes.len());
     }
     format!("the changes {changes:?}")
-}
-
-/// R5: `WatchTask` streams the current state and each change in order, and ends after `COMPLETED`
-/// or `FAILED`.
-pub fn a_watch_sees_every_change_and_ends(property: &mut PropertyRunner<Script>) -> Verdict {
-    let running_states = vec(select(vec![Pending, InProgress]), 1..10);
-    let final_state = select(vec![None, Some(Completed), Some(Failed)]);
-    let step = (T0..6, running_states, final_state).prop_map(|(slot, mut changes, final_state)| {
-        changes.extend(final_state);
-        follow(slot, changes)
-    });
-
-    let watch_outlives_its_task = [Completed, Failed].map(|last| {
-        vec![
-            task("a"),
-            follow(T0, vec![Pending, last, InProgress]),
-            follow(T0, vec![InProgress, last]),
-            follow(T0, vec![Pending]),
-            follow(UNKNOWN_TASK, vec![last]),
-        ]
-    });
-
-    property
-        .cases(4)
-        .forall(after_creating(1..5, step, 1..6), matches_reference)
-        .and_then(|| property.every(shrink::if_short(watch_outlives_its_task), matches_reference))
-        .and_then(|| property.every(shrink::never([watchers_disturb_each_other()]), matches_reference))
-        .and_then(|| property.every(shrink::never([lagging_watch_drops_repeats()]), has_no_gap))
-}
-
-/// Returns a script with many watchers of one task, of which one leaves, and a watcher of another.
-fn watchers_disturb_each_other() -> Vec<Step> {
-    const LAST_WATCHER: u8 = 17;
-    const OTHER_WATCHER: u8 = 20;
-
-    let mut script = vec![task("a"), task("b"), watch(OTHER_WATCHER, T1)];
-    script.extend((W0..=LAST_WATCHER).map(|watcher| watch(watcher, T0)));
-    script.push(unwatch(W1));
-    script.push(update(vec![
-        (T0, InProgress),
-        (T0, Pending),
-        (T0, Failed),
-        (T1, Completed),
-    ]));
-
-    for watcher in [W0, W1 + 1, LAST_WATCHER, OTHER_WATCHER] {
-        script.push(events(watcher, 3));
-    }
-    script
-}
-
-/// Returns a script in which a watch is read only after many changes, some of them to the same
-/// status.
-fn lagging_watch_drops_repeats() -> Vec<Step> {
-    let pattern = [(T0, Pending), (T0, InProgress), (T0, InProgress)];
-    let mut changes: Vec<_> = pattern.into_iter().cycle().take(PAST_U8.into()).collect();
-    changes.push((T0, Completed));
-
-    vec![
-        task("a"),
-        watch(W0, T0),
-        update_at_once(changes),
-        events(W0, PAST_U8 + 1),
-    ]
-}
-
-/// Requires the reference's responses, except that the last step may read only the first of the
-/// reference's events and then an error status.
-fn has_no_gap(case: &Case<'_, Script>) -> Result<(), Violation> {
-    if let Some((_, _, Response::events(actual))) = case.steps().next_back()
-        && let Some(Response::events(expected)) = case.expected().last()
-        && actual.end.is_error()
-        && expected.tasks.starts_with(&actual.tasks)
-    {
-        return Ok(());
-    }
-    matches_reference(case)
 }

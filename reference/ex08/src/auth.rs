@@ -28,8 +28,7 @@ pub struct Claims {
     pub expires_at: i64,
 }
 
-/// Rejects requests without a valid token. Adds the token's [`Claims`] to the extensions of
-/// accepted requests.
+/// Rejects requests without a valid token.
 pub struct AuthInterceptor {
     validator: Arc<dyn TokenValidator>,
 }
@@ -52,8 +51,7 @@ impl AuthInterceptor {
 impl Interceptor for AuthInterceptor {
     fn intercept_request(&self, request: &mut Request<()>) -> Result<(), Status> {
         let token = self.extract_token(request).ok_or(AuthError::MissingToken)?;
-        let claims = self.validator.validate(&token)?;
-        request.extensions_mut().insert(claims);
+        self.validator.validate(&token)?;
         Ok(())
     }
 

@@ -7,7 +7,7 @@ use tonic::Code;
 /// Server settings.
 #[derive(Debug, Clone)]
 pub struct GrpcServerConfig {
-    /// The address to listen on. With port 0, the OS picks a free port.
+    /// The address to listen on.
     pub listen_addr: String,
     /// Whether to enable gRPC server reflection.
     pub enable_reflection: bool,

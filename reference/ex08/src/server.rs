@@ -66,7 +66,6 @@ impl GrpcServerBuilder {
             .map_err(|error| ServerError::ConfigError(format!("`{}`: {error}", config.listen_addr)))?;
         let refused = |error: std::io::Error| ServerError::BindError(format!("{address}: {error}"));
         let listener = TcpListener::bind(address).await.map_err(refused)?;
-        let local = listener.local_addr().map_err(refused)?;
         let tasks = TaskServiceServer::new(TaskServiceImpl::new())
             .max_decoding_message_size(config.max_message_size)
             .max_encoding_message_size(config.max_message_size);
@@ -93,7 +92,6 @@ impl GrpcServerBuilder {
         Ok(GrpcServer {
             router,
             listener,
-            local,
             connections: config.max_concurrent_connections,
         })
     }
@@ -103,17 +101,10 @@ impl GrpcServerBuilder {
 pub struct GrpcServer {
     router: Router,
     listener: TcpListener,
-    local: SocketAddr,
     connections: usize,
 }
 
 impl GrpcServer {
-    /// Returns the bound address.
-    #[must_use]
-    pub fn local_addr(&self) -> SocketAddr {
-        self.local
-    }
-
     /// Serves requests indefinitely.
     ///
     /// # Errors

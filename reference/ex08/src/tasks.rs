@@ -46,13 +46,6 @@ fn event(task: Task) -> TaskEvent {
     TaskEvent { task: Some(task) }
 }
 
-fn checked(request: CreateTaskRequest) -> Result<CreateTaskRequest, Status> {
-    if request.title.is_empty() {
-        return Err(Status::invalid_argument("a task needs a title"));
-    }
-    Ok(request)
-}
-
 impl TaskServiceImpl {
     /// Creates a service with no tasks.
     #[must_use]
@@ -109,7 +102,7 @@ impl TaskService for TaskServiceImpl {
     type WatchTaskStream = ResponseStream<TaskEvent>;
 
     async fn create_task(&self, request: Request<CreateTaskRequest>) -> Result<Response<Task>, Status> {
-        Ok(Response::new(self.create(checked(request.into_inner())?)))
+        Ok(Response::new(self.create(request.into_inner())))
     }
 
     async fn get_task(&self, request: Request<GetTaskRequest>) -> Result<Response<Task>, Status> {
@@ -119,14 +112,8 @@ impl TaskService for TaskServiceImpl {
         Ok(Response::new(found.ok_or_else(|| unknown(&id))?.task.clone()))
     }
 
-    async fn list_tasks(&self, request: Request<ListTasksRequest>) -> Result<Response<ResponseStream<Task>>, Status> {
-        let wanted = request.into_inner().status;
-        let tasks: Vec<_> = self
-            .entries()
-            .iter()
-            .filter(|entry| wanted.is_none_or(|status| entry.task.status == status))
-            .map(|entry| Ok(entry.task.clone()))
-            .collect();
+    async fn list_tasks(&self, _request: Request<ListTasksRequest>) -> Result<Response<ResponseStream<Task>>, Status> {
+        let tasks: Vec<_> = self.entries().iter().map(|entry| Ok(entry.task.clone())).collect();
         Ok(stream_response(Box::pin(tokio_stream::iter(tasks))))
     }
 
@@ -135,13 +122,11 @@ impl TaskService for TaskServiceImpl {
         request: Request<Streaming<CreateTaskRequest>>,
     ) -> Result<Response<ImportSummary>, Status> {
         let mut requests = request.into_inner();
-        let mut wanted = Vec::new();
+        let mut ids = Vec::new();
         while let Some(request) = requests.message().await? {
-            wanted.push(checked(request)?);
+            ids.push(self.create(request).id);
         }
-        let ids: Vec<String> = wanted.into_iter().map(|request| self.create(request).id).collect();
-        let created = u32::try_from(ids.len()).unwrap_or(u32::MAX);
-        Ok(Response::new(ImportSummary { created, ids }))
+        Ok(Response::new(ImportSummary { ids }))
     }
 
     async fn stream_updates(

@@ -3,10 +3,9 @@
 //! Replace each `todo!()` and choose the internal structure of the types. Keep the names and types
 //! of this interface; the requirements are in the statement. You may split the code into modules,
 //! provided that you re-export everything here. You must also write the task service itself
-//! (`proto::task_service_server::TaskService`).
+//! (`proto::task_service_server::TaskService`), and the message in each `#[error("")]`.
 
 use std::marker::PhantomData;
-use std::net::SocketAddr;
 use std::pin::Pin;
 use std::sync::Arc;
 use std::time::Duration;
@@ -32,7 +31,7 @@ pub type ResponseStream<T> = Pin<Box<dyn Stream<Item = Result<T, Status>> + Send
 /// The server's configuration.
 #[derive(Debug, Clone)]
 pub struct GrpcServerConfig {
-    /// The address to listen on. With port 0, the system chooses the port.
+    /// The address to listen on.
     pub listen_addr: String,
     /// Whether to serve reflection.
     pub enable_reflection: bool,
@@ -116,12 +115,12 @@ pub trait Interceptor: Send + Sync {
     /// Returns the name used in logs.
     fn name(&self) -> &str;
 
-    /// Extension: inspects the metadata of a successful response.
+    /// Optional extension: inspects the metadata of a successful response.
     fn intercept_metadata(&self, _metadata: &mut MetadataMap) -> Result<(), Status> {
         Ok(())
     }
 
-    /// Extension: called at the end of a call whose request this interceptor accepted.
+    /// Optional extension: called at the end of a call whose request this interceptor accepted.
     fn completed(&self, _method: &str, _status: Code, _duration: Duration) {}
 }
 
@@ -157,16 +156,16 @@ pub struct Claims {
 #[derive(Debug, thiserror::Error)]
 pub enum AuthError {
     /// There is no token.
-    #[error("Token missing")]
+    #[error("")]
     MissingToken,
     /// The token is invalid.
-    #[error("Invalid token: {0}")]
+    #[error("")]
     InvalidToken(String),
     /// The token has expired.
-    #[error("Token expired")]
+    #[error("")]
     TokenExpired,
     /// The token does not grant the required permissions.
-    #[error("Insufficient permissions")]
+    #[error("")]
     InsufficientPermissions,
 }
 
@@ -266,21 +265,16 @@ impl GrpcServerBuilder {
         todo!()
     }
 
-    /// Binds the address and builds the server.
+    /// Builds the server.
     pub async fn build(self) -> Result<GrpcServer, ServerError> {
         todo!()
     }
 }
 
-/// A server that is bound to its address.
+/// A server of the task service.
 pub struct GrpcServer {}
 
 impl GrpcServer {
-    /// Extension: returns the address bound by `build`.
-    pub fn local_addr(&self) -> SocketAddr {
-        todo!()
-    }
-
     /// Serves forever.
     pub async fn serve(self) -> Result<(), ServerError> {
         todo!()
@@ -306,11 +300,6 @@ impl<T> GrpcClient<T> {
         todo!()
     }
 
-    /// Extension: returns a connection to the server that the strategy chooses.
-    pub fn acquire(&self) -> Connection {
-        todo!()
-    }
-
     /// Makes a call, and retries it according to the policy.
     pub async fn call_with_retry<Req, Res, F, Fut>(&self, _request: Req, _call: F) -> Result<Res, ClientError>
     where
@@ -318,21 +307,6 @@ impl<T> GrpcClient<T> {
         Fut: Future<Output = Result<Response<Res>, Status>>,
         Req: Clone,
     {
-        todo!()
-    }
-}
-
-/// Extension: a connection, in use until it is dropped.
-pub struct Connection {}
-
-impl Connection {
-    /// Returns the channel from which to build a generated client.
-    pub fn channel(&self) -> Channel {
-        todo!()
-    }
-
-    /// Returns the server, as written in the configuration.
-    pub fn endpoint(&self) -> &str {
         todo!()
     }
 }
@@ -378,13 +352,13 @@ impl HealthCheckService {
 #[derive(Debug, thiserror::Error)]
 pub enum ServerError {
     /// The address cannot be bound.
-    #[error("Failed to bind: {0}")]
+    #[error("")]
     BindError(String),
     /// The transport failed.
-    #[error("Transport error: {0}")]
+    #[error("")]
     TransportError(String),
     /// The configuration is invalid.
-    #[error("Configuration error: {0}")]
+    #[error("")]
     ConfigError(String),
 }
 
@@ -392,15 +366,39 @@ pub enum ServerError {
 #[derive(Debug, thiserror::Error)]
 pub enum ClientError {
     /// No connection could be made.
-    #[error("Connection failed: {0}")]
+    #[error("")]
     ConnectionFailed(String),
     /// All attempts failed.
-    #[error("All retries exhausted")]
+    #[error("")]
     RetriesExhausted,
     /// An attempt took too long.
-    #[error("Request timeout")]
+    #[error("")]
     Timeout,
     /// The server returned an error.
-    #[error("gRPC error: {0}")]
+    #[error("")]
     GrpcError(#[from] Status),
+}
+
+// Optional extensions: you may leave or delete everything below.
+
+impl<T> GrpcClient<T> {
+    /// Extension: returns a connection to the server that the strategy chooses.
+    pub fn acquire(&self) -> Connection {
+        todo!()
+    }
+}
+
+/// Extension: a connection, in use until it is dropped.
+pub struct Connection {}
+
+impl Connection {
+    /// Returns the channel from which to build a generated client.
+    pub fn channel(&self) -> Channel {
+        todo!()
+    }
+
+    /// Returns the server, as written in the configuration.
+    pub fn endpoint(&self) -> &str {
+        todo!()
+    }
 }

@@ -36,8 +36,8 @@ impl TaskService for Handlers {
     }
 
     async fn list_tasks(&self, request: Request<ListTasksRequest>) -> Result<Response<ResponseStream<Task>>, Status> {
-        let (visit, wanted) = self.reception.admit("/taskservice.TaskService/ListTasks", request)?;
-        let tasks = self.ledger.ask(move |ledger| Ok(ledger.list(wanted.status))).await;
+        let (visit, _) = self.reception.admit("/taskservice.TaskService/ListTasks", request)?;
+        let tasks = self.ledger.ask(|ledger| Ok(ledger.list())).await;
         visit.stream(tasks.map(|tasks| tokio_stream::iter(tasks.into_iter().map(Ok))))
     }
 
@@ -51,7 +51,6 @@ impl TaskService for Handlers {
             Err(status) => Err(status),
         };
         visit.answer(made.map(|tasks| ImportSummary {
-            created: tasks.len() as u32,
             ids: tasks.into_iter().map(|task| task.id).collect(),
         }))
     }

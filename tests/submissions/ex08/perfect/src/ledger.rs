@@ -70,13 +70,9 @@ impl Ledger {
         self.entry(id).map(|entry| entry.task.clone())
     }
 
-    /// All tasks, or those of a status.
-    pub(crate) fn list(&self, status: Option<i32>) -> Vec<Task> {
-        let tasks = self.entries.iter().map(|entry| &entry.task);
-        tasks
-            .filter(|task| status.is_none_or(|status| task.status == status))
-            .cloned()
-            .collect()
+    /// All tasks, the newest first.
+    pub(crate) fn list(&self) -> Vec<Task> {
+        self.entries.iter().rev().map(|entry| entry.task.clone()).collect()
     }
 
     /// Gives a task another status, and tells its watchers.
@@ -140,8 +136,7 @@ fn tell(watcher: &Watcher, task: &Task) -> bool {
         let _ = watcher.try_send(Err(Status::resource_exhausted("the events are read too slowly")));
         return false;
     }
-    let heard = watcher.try_send(Ok(event(task))).is_ok();
-    heard && !matches!(task.status(), TaskStatus::Completed | TaskStatus::Failed)
+    watcher.try_send(Ok(event(task))).is_ok()
 }
 
 /// Ends a watch before its task.

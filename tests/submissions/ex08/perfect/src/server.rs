@@ -1,7 +1,6 @@
 //! The server: what it serves, where, and until when.
 
 use std::io;
-use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -97,15 +96,12 @@ impl GrpcServerBuilder {
         self
     }
 
-    /// Takes the address and makes the services.
+    /// Makes the services.
     ///
     /// # Errors
-    /// If the address cannot be had.
+    /// If reflection cannot be set up.
     pub async fn build(self) -> Result<GrpcServer, ServerError> {
         let config = self.config;
-        let refused = |error: io::Error| ServerError::BindError(format!("{}: {error}", config.listen_addr));
-        let listener = TcpListener::bind(config.listen_addr.as_str()).await.map_err(refused)?;
-        let address = listener.local_addr().map_err(refused)?;
 
         let ledger = Owner::of(Ledger::default());
         let handlers = Handlers {
@@ -128,15 +124,11 @@ impl GrpcServerBuilder {
                 // Clients such as grpcurl can call only the services that reflection describes.
                 builder = builder.register_encoded_file_descriptor_set(tonic_health::pb::FILE_DESCRIPTOR_SET);
             }
-            let reflection = builder
-                .register_encoded_file_descriptor_set(DESCRIPTORS)
-                .build_v1();
+            let reflection = builder.register_encoded_file_descriptor_set(DESCRIPTORS).build_v1();
             routes = routes.add_service(reflection.map_err(|error| ServerError::ConfigError(error.to_string()))?);
         }
         Ok(GrpcServer {
             config,
-            listener,
-            address,
             routes,
             ledger,
             health,
@@ -144,22 +136,15 @@ impl GrpcServerBuilder {
     }
 }
 
-/// A server whose clients can connect already, and wait until it serves.
+/// A server that takes its address only when it serves.
 pub struct GrpcServer {
     config: GrpcServerConfig,
-    listener: TcpListener,
-    address: SocketAddr,
     routes: Routes,
     ledger: Owner<Ledger>,
     health: Arc<HealthCheckService>,
 }
 
 impl GrpcServer {
-    /// Where it is.
-    pub fn local_addr(&self) -> SocketAddr {
-        self.address
-    }
-
     /// Serves, and never stops by itself.
     ///
     /// # Errors
@@ -177,6 +162,10 @@ impl GrpcServer {
     where
         F: Future<Output = ()> + Send + 'static,
     {
+        let refused = |error: io::Error| ServerError::BindError(format!("{}: {error}", self.config.listen_addr));
+        let listener = TcpListener::bind(self.config.listen_addr.as_str())
+            .await
+            .map_err(refused)?;
         let (ledger, health) = (self.ledger, self.health);
         let stop = async move {
             shutdown.await;
@@ -186,7 +175,7 @@ impl GrpcServer {
         Server::builder()
             .timeout(Duration::from_millis(self.config.request_timeout_ms))
             .add_routes(self.routes)
-            .serve_with_incoming_shutdown(guests(self.listener, self.config.max_concurrent_connections), stop)
+            .serve_with_incoming_shutdown(guests(listener, self.config.max_concurrent_connections), stop)
             .await
             .map_err(|error| ServerError::TransportError(error.to_string()))
     }
