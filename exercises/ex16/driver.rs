@@ -2,8 +2,6 @@
 
 mod calls;
 mod clients;
-mod definitions;
-mod races;
 mod servers;
 mod users;
 
@@ -13,38 +11,48 @@ use std::time::Duration;
 
 use calls::Ids;
 use ex16::{MetadataMap, UserServiceClient, UserServiceServer};
-use ex16_protocol::{Answer, Call, Census, Definitions, ErrorCode, Grpc, Method, Port, RequestId, Typo, UserNumber};
+use ex16_protocol::{Answer, Call, Grpc, Port, UserNumber};
 use runner::aio::{Flavor, Runtime};
 use runner::collections::VecMap;
 use runner::schedule::{Raced, Schedule};
 
-/// The time that the step `idle` lets pass.
-const IDLE_TIME: Duration = Duration::from_secs(3600);
+/// The definition of the user service.
+const DEFINITION: &str = r#"syntax = "proto3";
+
+package users;
+
+service UserService {
+  rpc GetUser(GetUserRequest) returns (GetUserResponse);
+  rpc CreateUser(CreateUserRequest) returns (CreateUserResponse);
+}
+
+message User { string id = 1; string name = 2; string email = 3; }
+message GetUserRequest { string user_id = 1; }
+message GetUserResponse { User user = 1; }
+message CreateUserRequest { string name = 1; string email = 2; }
+message CreateUserResponse { User user = 1; }
+"#;
 
 /// The state of a script. The map, the service and the clients are created on first use.
 pub struct Driver {
     runtime: Runtime,
     metadata: Option<MetadataMap>,
     service: Option<Arc<UserServiceServer>>,
-    /// The IDs of the users of `service`.
-    service_ids: Ids,
+    ids: Ids,
     clients: VecMap<Port, Arc<UserServiceClient>>,
-    /// The IDs of the users of each server.
-    server_ids: VecMap<Port, Ids>,
-    /// The host of this driver's servers, unique within the process.
-    host: String,
+    /// The address that stands for each port of the script.
+    addresses: VecMap<Port, String>,
 }
 
 impl Default for Driver {
     fn default() -> Self {
         Self {
-            runtime: Runtime::new(Flavor::Paused),
+            runtime: Runtime::new(Flavor::CurrentThread),
             metadata: None,
             service: None,
-            service_ids: Ids::default(),
+            ids: Ids::default(),
             clients: VecMap::new(),
-            server_ids: VecMap::new(),
-            host: servers::new_host(),
+            addresses: VecMap::new(),
         }
     }
 }
@@ -63,18 +71,12 @@ impl Driver {
         self.metadata.get_or_insert_with(MetadataMap::new)
     }
 
-    /// Returns the IDs of the users of the server at `port`.
-    fn ids_at(&mut self, port: Port) -> &mut Ids {
-        self.server_ids.entry(port).or_default()
-    }
-
-    /// Returns the address of `port` on this driver's host.
-    fn address(&self, port: Port) -> String {
-        format!("{}:{port}", self.host)
+    fn address(&mut self, port: Port) -> String {
+        self.addresses.entry(port).or_insert_with(servers::new_address).clone()
     }
 }
 
-/// Gives the submission's tasks a few turns. Sleeping would never end if a task is always ready.
+/// Gives the submission's tasks a few turns.
 async fn let_tasks_run() {
     const TURNS: usize = 4;
 
@@ -101,42 +103,33 @@ impl Grpc for Driver {
         values.iter().map(ToString::to_string).collect()
     }
 
-    fn create(&mut self, name: String, email: String) -> Answer {
-        users::create(self, &name, &email)
+    fn create(&mut self, user: UserNumber, name: String, email: String) -> Answer {
+        users::create(self, user, &name, &email)
     }
 
-    fn get(&mut self, email: String) -> Answer {
-        let id = self.service_ids.id_of(&email);
+    fn get(&mut self, user: UserNumber) -> Answer {
+        let id = self.ids.id_of(user);
         users::get(self, &id)
     }
 
-    fn get_misspelt(&mut self, email: String, typo: Typo) -> Answer {
-        let id = self.service_ids.id_of(&email);
-        users::get(self, &users::misspell(id, typo))
-    }
-
-    fn get_id(&mut self, id: String) -> Answer {
+    fn get_truncated(&mut self, user: UserNumber, cut: u8) -> Answer {
+        let mut id = self.ids.id_of(user);
+        for _ in 0..cut {
+            id.pop();
+        }
         users::get(self, &id)
     }
 
-    fn get_elsewhere(&mut self, email: String) -> Answer {
-        users::get_elsewhere(self, &email)
+    fn get_elsewhere(&mut self, user: UserNumber) -> Answer {
+        users::get_elsewhere(self, user)
     }
 
-    fn census(&mut self, users: u16) -> Census {
+    fn census(&mut self, users: u16) -> bool {
         users::census(self, users)
     }
 
-    fn count_ids(&mut self, users: u16) -> usize {
-        users::count_ids(self, users)
-    }
-
     fn race(&mut self, first: Call, second: Call, schedule: Schedule) -> Raced<Answer> {
-        races::call_service(self, first, second, schedule)
-    }
-
-    fn correlate(&mut self, user: UserNumber, key: String, id: String) -> Vec<RequestId> {
-        users::correlate(self, user, &key, &id)
+        users::race(self, first, second, schedule)
     }
 
     fn serve(&mut self, port: Port, users: Vec<UserNumber>) -> bool {
@@ -147,93 +140,51 @@ impl Grpc for Driver {
         servers::serve_among_others(self, port, &users)
     }
 
-    fn serve_nothing(&mut self, port: Port) -> bool {
-        servers::serve_nothing(self, &self.address(port)).is_ok()
-    }
-
     fn serve_others(&mut self, port: Port) -> bool {
         servers::serve_others(self, port)
     }
 
-    fn serve_twice(&mut self, ports: Port) -> Option<Port> {
-        servers::serve_twice(self, ports)
-    }
-
-    fn serve_at(&mut self, address: String) -> Option<ErrorCode> {
-        servers::serve_nothing(self, &address).err()
-    }
-
-    fn race_servers(&mut self, first: Port, second: Port, schedule: Schedule) -> Raced<bool> {
-        races::start_servers(self, first, second, schedule)
-    }
-
-    fn idle(&mut self) {
+    fn idle(&mut self, seconds: u64) {
+        let clients = mem::take(&mut self.clients);
         self.runtime.block_on(async {
+            drop(clients);
+
             // Tasks that have not run yet set their timers first, and react to them afterwards.
             let_tasks_run().await;
-            tokio::time::advance(IDLE_TIME).await;
+            tokio::time::pause();
+            tokio::time::advance(Duration::from_secs(seconds)).await;
+            tokio::time::resume();
             let_tasks_run().await;
         });
     }
 
-    fn connect(&mut self, port: Port) -> bool {
-        clients::reconnect(self, port)
+    fn connect(&mut self, port: Port) {
+        clients::reconnect(self, port);
     }
 
-    fn disconnect(&mut self, port: Port) {
-        let client = self.clients.remove(&port);
-        self.runtime.block_on(async { drop(client) });
+    fn client_get(&mut self, port: Port, user: UserNumber) -> Answer {
+        clients::get(self, port, user)
     }
 
-    fn connect_to(&mut self, endpoint: String) -> Option<ErrorCode> {
-        clients::connect(self, &endpoint).err()
+    fn client_create(&mut self, port: Port, user: UserNumber, name: String) -> Answer {
+        clients::create(self, port, user, &name)
     }
 
-    fn by_name(&mut self, host: String) -> Answer {
-        clients::get_by_host_name(self, &host)
-    }
-
-    fn client_create(&mut self, port: Port, name: String, email: String) -> Answer {
-        clients::create(self, port, &name, &email)
-    }
-
-    fn client_get(&mut self, port: Port, email: String) -> Answer {
-        clients::get(self, port, &email)
-    }
-
-    fn get_at_another_host(&mut self, port: Port, email: String) -> Answer {
-        clients::get_at_another_host(self, port, &email)
-    }
-
-    fn client_get_with_id(&mut self, port: Port, user: UserNumber, id: String) -> Option<RequestId> {
+    fn client_get_with_id(&mut self, port: Port, user: UserNumber, id: String) -> Option<String> {
         clients::get_with_request_id(self, port, user, &id)
     }
 
-    fn client_create_with_id(&mut self, port: Port, user: UserNumber, id: String) -> Option<RequestId> {
-        clients::create_with_request_id(self, port, user, &id)
-    }
+    fn compile(&mut self) -> bool {
+        // Only the temporary directory is writable.
+        let path = std::env::temp_dir().join(format!("users{}.proto", std::process::id()));
+        std::fs::write(&path, DEFINITION).expect("a temporary file can be written");
 
-    fn create_from_tasks(&mut self, port: Port, tasks: u16) -> usize {
-        clients::create_from_tasks(self, port, tasks)
-    }
-
-    fn race_clients(&mut self, port: Port, first: Call, second: Call, schedule: Schedule) -> Raced<Answer> {
-        races::call_client(self, port, first, second, schedule)
-    }
-
-    fn parse(&mut self, text: Definitions) -> Option<Vec<Method>> {
-        definitions::parse(&text.source())
-    }
-
-    fn parse_text(&mut self, text: String) -> Option<Vec<Method>> {
-        definitions::parse(&text)
-    }
-
-    fn compile(&mut self, text: Definitions) -> bool {
-        definitions::compile(self, &text.source())
+        let is_accepted = ex16::build::compile_protos(&path.to_string_lossy()).is_ok();
+        let _ = std::fs::remove_file(&path);
+        is_accepted
     }
 
     fn compile_missing(&mut self, path: String) -> bool {
-        definitions::is_compiled(&path)
+        ex16::build::compile_protos(&path).is_ok()
     }
 }

@@ -1,30 +1,24 @@
 //! The hidden checks of EX16 that need scripts. `checks.rs` has the others.
 //!
-//! The statement determines nearly every result, so most checks compare with the reference. The
-//! critical checks, in `safety`, use a model instead. `notes.md` lists the designs that must pass.
-//!
-//! A fixed script is named after the mistake that it catches.
+//! The critical checks use the model in `model`, and the other checks compare with the reference.
+//! `notes.md` lists the designs that must pass.
 
-mod addresses;
 mod clients;
-mod definitions;
-mod histories;
 mod metadata;
 mod model;
-mod plain;
-mod safety;
 mod users;
 
-use ex16_protocol::{Port, Script};
+use ex16_protocol::{Response, Script, steps::*};
+use judge::{Progress, PropertyRunner, Verdict, matches_reference, shrink};
 
 judge::main!(crate::driver::Driver);
 
-/// More users or tasks than a table of 1,024 holds.
-const MANY: u16 = 1025;
-/// More servers or failed calls than a limit of 64 allows.
-const PAST_64: u16 = 70;
-/// The length of a name, a key or a value that a `u8` cannot count.
-const LONG: usize = 300;
+/// R9: a file that does not exist cannot be compiled, but a valid file can.
+fn compile_protos_fails_on_a_missing_file(property: &mut PropertyRunner<Script>) -> Verdict {
+    let missing_file = vec![compile_missing("proto/missing.proto".to_owned())];
+    let verdict = property.every(shrink::by_steps([missing_file]), matches_reference);
 
-const PORT: Port = 50051;
-const OTHER_PORT: Port = 50052;
+    let is_accepted = |response: &Response| *response == Response::compile(true);
+    let progress = Progress::new(&[compile()], "a valid file is rejected", is_accepted);
+    property.require_progress(verdict, progress)
+}

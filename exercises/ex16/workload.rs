@@ -7,7 +7,7 @@ use runner::aio::{Flavor, Runtime};
 runner::workloads! { get_user }
 
 /// The number of users that one measurement gets.
-const LOOKUPS: usize = 16;
+const LOOKUPS: usize = 4;
 
 /// Gets evenly spaced users out of `size`, and sums the lengths of their e-mails.
 fn get_user(size: usize) -> Work {

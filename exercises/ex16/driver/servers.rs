@@ -1,91 +1,78 @@
 //! Starts servers.
 
 use std::sync::atomic::{AtomicU32, Ordering};
+use std::time::Duration;
 
-use ex16::{Server, UserService, UserServiceServer};
-use ex16_protocol::{ErrorCode, Port, UserNumber, email, name};
+use ex16::{Server, ServerBuilder, UserService, UserServiceServer};
+use ex16_protocol::{Port, UserNumber};
 use runner::trace;
 
-use super::Driver;
-use super::calls::{Ids, plain_request, wait};
+use super::calls::plain_request;
 use super::users::new_service;
+use super::{Driver, let_tasks_run};
 
-/// More services than a table of 16 holds.
-const OTHER_SERVICES: usize = 17;
+/// Returns an unused loopback address, because servers may last as long as the process.
+pub(super) fn new_address() -> String {
+    // The system gives higher ports to outgoing connections.
+    const FIRST_PORT: u32 = 10_000;
+    const PORTS: u32 = 20_000;
+    static NEXT: AtomicU32 = AtomicU32::new(0);
 
-/// Returns an unused host in `127.0.0.0/8`, because servers may last as long as the process.
-pub(super) fn new_host() -> String {
-    /// Starts at `127.0.1.0`, past the addresses that a submission may treat as `localhost`.
-    static NEXT_HOST: AtomicU32 = AtomicU32::new(256);
-
-    let [_, high, middle, low] = NEXT_HOST.fetch_add(1, Ordering::Relaxed).to_be_bytes();
-    format!("127.{high}.{middle}.{low}")
+    let number = NEXT.fetch_add(1, Ordering::Relaxed);
+    format!("127.0.0.{}:{}", 1 + number / PORTS, FIRST_PORT + number % PORTS)
 }
 
-/// Returns a new service with the given `users`, and the IDs of these users.
-pub(super) fn service_with(driver: &Driver, users: &[UserNumber]) -> (UserServiceServer, Ids) {
+/// Returns a new service with the given `users`, and records their IDs.
+fn service_with(driver: &mut Driver, users: &[UserNumber]) -> UserServiceServer {
     let service = new_service(&driver.runtime);
-
-    let mut ids = Ids::default();
     for &user in users {
-        if let Ok(response) = driver.runtime.block_on(service.create_user(plain_request(user))) {
-            // Only the ID matters here. The script checks the user with a later lookup.
-            let _ = ids.record(&name(user), &email(user), response);
-        }
+        let result = driver.runtime.block_on(service.create_user(plain_request(user)));
+        // Only the ID matters here. The script checks the user with a later lookup.
+        let _ = driver.ids.record(user, result);
     }
-    (service, ids)
+    service
 }
 
-/// Records that a server has started at `port`, and that its users have these `ids`.
-pub(super) fn record_start(driver: &mut Driver, port: Port, ids: Ids) {
+/// Calls `serve` in a task, because `serve` may return at once or run for as long as the server.
+/// Returns false if `serve` fails.
+fn start(driver: &mut Driver, port: Port, build: impl FnOnce() -> ServerBuilder) -> bool {
+    let address = driver.address(port);
     trace::local(format_args!(":{port}"), "serve");
-    driver.ids_at(port).extend(ids);
+
+    driver.runtime.block_on(async {
+        let server = build();
+        let serving = runner::task::spawn(async move { server.serve(&address).await.is_ok() });
+        let_tasks_run().await;
+
+        // A paused clock advances only once the server's tasks are idle, whatever the load.
+        tokio::time::pause();
+        let result = tokio::time::timeout(Duration::from_secs(1), serving).await;
+        tokio::time::resume();
+        match result {
+            Ok(finished) => finished.expect("`serve` panicked"),
+            Err(_still_serving) => true,
+        }
+    })
 }
 
-/// Starts a server whose service has the given `users`. Returns whether `serve` succeeds.
+/// Starts a server whose service has the given `users`.
 pub(super) fn serve(driver: &mut Driver, port: Port, users: &[UserNumber]) -> bool {
-    let (service, ids) = service_with(driver, users);
-    let server = Server::builder().add_service(service);
-
-    let has_started = wait(driver, server.serve(&driver.address(port))).is_ok();
-    if has_started {
-        record_start(driver, port, ids);
-    }
-    has_started
+    let service = service_with(driver, users);
+    start(driver, port, || Server::builder().add_service(service))
 }
 
 /// Like [`serve`], but adds other services before and after the user service.
 pub(super) fn serve_among_others(driver: &mut Driver, port: Port, users: &[UserNumber]) -> bool {
-    let (service, ids) = service_with(driver, users);
-    let mut server = Server::builder();
-    for _ in 0..OTHER_SERVICES {
-        server = server.add_service(1_u8);
-    }
-    server = server.add_service(service).add_service("text");
-
-    let has_started = wait(driver, server.serve(&driver.address(port))).is_ok();
-    if has_started {
-        record_start(driver, port, ids);
-    }
-    has_started
+    let service = service_with(driver, users);
+    start(driver, port, || {
+        Server::builder()
+            .add_service(1_u8)
+            .add_service(service)
+            .add_service("text")
+    })
 }
 
-/// Starts a server whose only service is no user service. Returns whether `serve` succeeds.
-pub(super) fn serve_others(driver: &Driver, port: Port) -> bool {
-    let server = Server::builder().add_service(1_u8);
-    wait(driver, server.serve(&driver.address(port))).is_ok()
-}
-
-/// Starts a server without any service at `address`.
-pub(super) fn serve_nothing(driver: &Driver, address: &str) -> Result<(), ErrorCode> {
-    wait(driver, Server::builder().serve(address))
-}
-
-/// Starts a server at each port from 1 to `ports`. Then returns the first port that has accepted a
-/// server, and accepts a second.
-pub(super) fn serve_twice(driver: &Driver, ports: Port) -> Option<Port> {
-    let accepts_a_server = |port: &Port| serve_nothing(driver, &driver.address(*port)).is_ok();
-
-    let taken_ports: Vec<Port> = (1..=ports).filter(accepts_a_server).collect();
-    taken_ports.into_iter().find(accepts_a_server)
+/// Starts a server whose only service is no user service.
+pub(super) fn serve_others(driver: &mut Driver, port: Port) -> bool {
+    start(driver, port, || Server::builder().add_service(1_u8))
 }

@@ -1,16 +1,14 @@
 //! Direct calls to the user service.
 
-use std::collections::HashSet;
 use std::sync::Arc;
 
-use ex16::{User, UserService, UserServiceServer};
-use ex16_protocol::{Answer, Census, RequestId, Typo, UserNumber};
+use ex16::{CreateUserResponse, Response, Status, User, UserService, UserServiceServer};
+use ex16_protocol::{Answer, Call, UserNumber};
 use runner::aio::Runtime;
+use runner::schedule::{Raced, Schedule};
 
 use super::Driver;
-use super::calls::{
-    REQUEST_ID, bulk_request, create_request, error_code, found_user, get_request, plain_request, view,
-};
+use super::calls::{create_request, found_user, get_request, plain_request, view};
 
 /// Creates a service inside the runtime, because the service may spawn tasks.
 pub(super) fn new_service(runtime: &Runtime) -> UserServiceServer {
@@ -18,19 +16,19 @@ pub(super) fn new_service(runtime: &Runtime) -> UserServiceServer {
 }
 
 /// Returns the service that scripts call directly, and creates it if necessary.
-pub(super) fn service(driver: &mut Driver) -> Arc<UserServiceServer> {
+fn service(driver: &mut Driver) -> Arc<UserServiceServer> {
     let runtime = &driver.runtime;
     let service = driver.service.get_or_insert_with(|| Arc::new(new_service(runtime)));
     Arc::clone(service)
 }
 
 /// Creates a user in the service, and records its ID.
-pub(super) fn create(driver: &mut Driver, name: &str, email: &str) -> Answer {
+pub(super) fn create(driver: &mut Driver, user: UserNumber, name: &str, email: &str) -> Answer {
     let service = service(driver);
     let result = driver
         .runtime
         .block_on(service.create_user(create_request(name, email)));
-    driver.service_ids.record(name, email, result.map_err(error_code)?)
+    driver.ids.record(user, result)
 }
 
 /// Looks up `id` in the service.
@@ -39,31 +37,15 @@ pub(super) fn get(driver: &mut Driver, id: &str) -> Answer {
     look_up(&driver.runtime, &service, id)
 }
 
-/// Looks up the ID of the user with this `email` in a new service, which has no users.
-pub(super) fn get_elsewhere(driver: &Driver, email: &str) -> Answer {
+/// Looks up the ID of `user` in a new service, which has no users.
+pub(super) fn get_elsewhere(driver: &Driver, user: UserNumber) -> Answer {
     let other_service = new_service(&driver.runtime);
-    look_up(&driver.runtime, &other_service, &driver.service_ids.id_of(email))
+    look_up(&driver.runtime, &other_service, &driver.ids.id_of(user))
 }
 
 fn look_up(runtime: &Runtime, service: &UserServiceServer, id: &str) -> Answer {
     let result = runtime.block_on(service.get_user(get_request(id)));
-    found_user(id, result.map_err(error_code)?)
-}
-
-/// Returns `id` with this `typo`.
-pub(super) fn misspell(mut id: String, typo: Typo) -> String {
-    match typo {
-        Typo::TrailingSpace => id.push(' '),
-        Typo::FirstCharRemoved => id = id.chars().skip(1).collect(),
-        Typo::LastCharRemoved => {
-            id.pop();
-        }
-        Typo::LeadingZero => {
-            let first_digit = id.find(|character: char| character.is_ascii_digit());
-            id.insert(first_digit.unwrap_or(0), '0');
-        }
-    }
-    id
+    found_user(id, result)
 }
 
 /// Tries to create `count` users in quick succession, and returns the created users.
@@ -72,7 +54,8 @@ fn create_many(driver: &mut Driver, count: u16) -> Vec<User> {
     driver.runtime.block_on(async {
         let mut users = Vec::new();
         for index in 0..count {
-            if let Ok(response) = service.create_user(bulk_request(index)).await {
+            let request = create_request("somebody", &format!("somebody{index}@example.com"));
+            if let Ok(response) = service.create_user(request).await {
                 users.push(response.into_inner().user);
             }
         }
@@ -80,49 +63,37 @@ fn create_many(driver: &mut Driver, count: u16) -> Vec<User> {
     })
 }
 
-/// Tries to create `count` users, and returns the number of distinct IDs that they get.
-pub(super) fn count_ids(driver: &mut Driver, count: u16) -> usize {
+/// Tries to create `count` users, and returns whether each created user is then found.
+pub(super) fn census(driver: &mut Driver, count: u16) -> bool {
     let users = create_many(driver, count);
-    let ids: HashSet<String> = users.into_iter().map(|user| user.id).collect();
-    ids.len()
+    users
+        .iter()
+        .all(|user| get(driver, &user.id) == Ok(view(user, &user.id)))
 }
 
-/// Tries to create `count` users, and then gets the created users until an answer is wrong.
-pub(super) fn census(driver: &mut Driver, count: u16) -> Census {
-    let users = create_many(driver, count);
-
-    let mut first_lost = None;
-    for user in &users {
-        let expected = view(user, &user.id);
-        let answer = get(driver, &user.id);
-        if answer.as_ref() != Ok(&expected) {
-            first_lost = Some((expected, answer));
-            break;
-        }
-    }
-    Census {
-        created: users.len(),
-        first_lost,
-    }
+/// The result of a call in a race. The driver can record a new ID only after the race.
+enum Outcome {
+    Created(UserNumber, Result<Response<CreateUserResponse>, Status>),
+    Found(Answer),
 }
 
-/// Creates `user` and gets it, both with the metadata `request_id` under `key`. Returns the
-/// `x-request-id` of each response, up to the first error.
-pub(super) fn correlate(driver: &mut Driver, user: UserNumber, key: &str, request_id: &str) -> Vec<RequestId> {
+/// Makes two calls to the service, in the order that `schedule` gives.
+pub(super) fn race(driver: &mut Driver, first: Call, second: Call, schedule: Schedule) -> Raced<Answer> {
     let service = service(driver);
-    let mut echoed_ids = Vec::new();
+    let ids = &driver.ids;
 
-    let mut creation = plain_request(user);
-    creation.metadata_mut().insert(key, request_id);
-    let Ok(created) = driver.runtime.block_on(service.create_user(creation)) else {
-        return echoed_ids;
+    let perform = async |call: Call| match call {
+        Call::Create(user) => Outcome::Created(user, service.create_user(plain_request(user)).await),
+        Call::Get(user) => {
+            let id = ids.id_of(user);
+            let result = service.get_user(get_request(&id)).await;
+            Outcome::Found(found_user(&id, result))
+        }
     };
-    echoed_ids.push(created.metadata().get(REQUEST_ID).cloned());
 
-    let mut lookup = get_request(&created.into_inner().user.id);
-    lookup.metadata_mut().insert(key, request_id);
-    if let Ok(found) = driver.runtime.block_on(service.get_user(lookup)) {
-        echoed_ids.push(found.metadata().get(REQUEST_ID).cloned());
-    }
-    echoed_ids
+    let outcomes = driver.runtime.race(schedule, || perform(first), || perform(second));
+    outcomes.map(|outcome| match outcome {
+        Outcome::Created(user, result) => driver.ids.record(user, result),
+        Outcome::Found(answer) => answer,
+    })
 }

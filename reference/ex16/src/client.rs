@@ -6,40 +6,33 @@ use crate::envelope::{Request, Response};
 use crate::messages::{CreateUserRequest, CreateUserResponse, GetUserRequest, GetUserResponse};
 use crate::service::{UserService, UserServiceServer};
 use crate::status::{Code, Status};
-use crate::transport::{Address, Services};
+use crate::transport::{Services, reach};
 
 /// A hand-written version of the client that tonic would generate for `service UserService`.
 #[derive(Debug)]
 pub struct UserServiceClient {
-    pub(crate) endpoint: String,
-    server: Address,
+    /// The server, as `http://host:port`.
+    pub endpoint: String,
 }
 
 impl UserServiceClient {
     /// Creates a client for `http://host:port`. The server need not be running until the first
     /// call.
     pub async fn connect(endpoint: &str) -> Result<Self, Status> {
-        let Some(server) = endpoint.strip_prefix("http://") else {
-            return Err(Status::new(
-                Code::InvalidArgument,
-                format!("`{endpoint}` does not begin with http://"),
-            ));
-        };
         Ok(Self {
             endpoint: endpoint.to_owned(),
-            server: Address::parse(server)?,
         })
     }
 
     /// Calls `GetUser`.
     pub async fn get_user(&self, req: Request<GetUserRequest>) -> Result<Response<GetUserResponse>, Status> {
-        let services = self.server.reach()?;
+        let services = reach(&self.endpoint)?;
         self.users(&services)?.get_user(req).await
     }
 
     /// Calls `CreateUser`.
     pub async fn create_user(&self, req: Request<CreateUserRequest>) -> Result<Response<CreateUserResponse>, Status> {
-        let services = self.server.reach()?;
+        let services = reach(&self.endpoint)?;
         self.users(&services)?.create_user(req).await
     }
 

@@ -69,9 +69,4 @@ impl<T> Response<T> {
     pub fn metadata(&self) -> &MetadataMap {
         &self.metadata
     }
-
-    /// Returns a mutable reference to the metadata.
-    pub fn metadata_mut(&mut self) -> &mut MetadataMap {
-        &mut self.metadata
-    }
 }

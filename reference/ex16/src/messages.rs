@@ -21,7 +21,7 @@ pub struct User {
     pub id: String,
     /// The user's name, which need not be unique.
     pub name: String,
-    /// The e-mail address, which is unique per server.
+    /// The e-mail address.
     pub email: String,
 }
 

@@ -1,7 +1,7 @@
 //! The server builder, which binds services to an address.
 
 use crate::status::Status;
-use crate::transport::{Address, Services};
+use crate::transport::{Services, listen};
 
 /// The entry point for building a server.
 #[derive(Debug)]
@@ -30,6 +30,6 @@ impl ServerBuilder {
     /// Registers the services at `host:port` and returns. They stay available until the process
     /// exits.
     pub async fn serve(self, addr: &str) -> Result<(), Status> {
-        Address::parse(addr)?.listen(self.services)
+        listen(addr, self.services)
     }
 }

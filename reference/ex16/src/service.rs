@@ -1,6 +1,6 @@
 //! The service and its implementation.
 
-use std::collections::{HashMap, HashSet};
+use std::collections::HashMap;
 use std::future::Future;
 
 use tokio::sync::RwLock;
@@ -27,15 +27,7 @@ pub trait UserService: Send + Sync + 'static {
 /// A [`UserService`] that stores users in memory.
 #[derive(Debug, Default)]
 pub struct UserServiceServer {
-    users: RwLock<Users>,
-}
-
-/// All users of a server. Every e-mail in `emails` belongs to one user in `by_id`, and the other
-/// way round.
-#[derive(Debug, Default)]
-struct Users {
-    by_id: HashMap<String, User>,
-    emails: HashSet<String>,
+    users: RwLock<HashMap<String, User>>,
 }
 
 impl UserServiceServer {
@@ -48,7 +40,7 @@ impl UserServiceServer {
 impl UserService for UserServiceServer {
     async fn get_user(&self, req: Request<GetUserRequest>) -> Result<Response<GetUserResponse>, Status> {
         let users = self.users.read().await;
-        let Some(user) = users.by_id.get(&req.message.user_id) else {
+        let Some(user) = users.get(&req.message.user_id) else {
             return Err(Status::new(Code::NotFound, "no user has this id"));
         };
         let user = Some(user.clone());
@@ -57,19 +49,15 @@ impl UserService for UserServiceServer {
 
     async fn create_user(&self, req: Request<CreateUserRequest>) -> Result<Response<CreateUserResponse>, Status> {
         let CreateUserRequest { name, email } = req.message.clone();
-        if name.is_empty() || email.is_empty() {
-            return Err(Status::new(Code::InvalidArgument, "a user needs a name and an e-mail"));
+        if name.is_empty() {
+            return Err(Status::new(Code::InvalidArgument, "a user needs a name"));
         }
-        // Hold one lock across the check and the insert, so no concurrent call can take the same
-        // e-mail or ID.
+        // Hold one lock from the choice of the ID to the insert, so no other call takes that ID.
         let mut users = self.users.write().await;
-        if !users.emails.insert(email.clone()) {
-            return Err(Status::new(Code::AlreadyExists, "another user has this e-mail"));
-        }
         // Users are never removed, so the user count gives a unique ID.
-        let id = format!("user-{}", users.by_id.len());
+        let id = format!("user-{}", users.len());
         let user = User { id, name, email };
-        users.by_id.insert(user.id.clone(), user.clone());
+        users.insert(user.id.clone(), user.clone());
         Ok(answer(&req, CreateUserResponse { user }))
     }
 }

@@ -1,8 +1,5 @@
 //! gRPC status codes and errors.
 
-use std::error::Error;
-use std::fmt;
-
 /// gRPC status codes with their wire values (gRPC, *Status codes and their use in gRPC*).
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Code {
@@ -22,49 +19,14 @@ pub enum Code {
     AlreadyExists = 6,
     /// The caller is authenticated but not authorized.
     PermissionDenied = 7,
-    /// A quota or a disk is used up.
-    ResourceExhausted = 8,
-    /// The server is not in the required state. Retry only after that state changes.
-    FailedPrecondition = 9,
-    /// A concurrent operation caused a conflict. Retry the whole transaction.
-    Aborted = 10,
-    /// The request is outside the currently valid range, such as past the end of a file.
-    OutOfRange = 11,
     /// The server does not know this method.
     Unimplemented = 12,
     /// An invariant is broken.
     Internal = 13,
     /// The service is temporarily unreachable. The call can be retried.
     Unavailable = 14,
-    /// Data was permanently lost or corrupted.
-    DataLoss = 15,
     /// The caller supplied no valid credentials.
     Unauthenticated = 16,
-}
-
-impl Code {
-    /// Converts a wire value to a code. Unrecognized values become [`Code::Unknown`].
-    pub fn from_i32(number: i32) -> Self {
-        match number {
-            0 => Self::Ok,
-            1 => Self::Cancelled,
-            3 => Self::InvalidArgument,
-            4 => Self::DeadlineExceeded,
-            5 => Self::NotFound,
-            6 => Self::AlreadyExists,
-            7 => Self::PermissionDenied,
-            8 => Self::ResourceExhausted,
-            9 => Self::FailedPrecondition,
-            10 => Self::Aborted,
-            11 => Self::OutOfRange,
-            12 => Self::Unimplemented,
-            13 => Self::Internal,
-            14 => Self::Unavailable,
-            15 => Self::DataLoss,
-            16 => Self::Unauthenticated,
-            _ => Self::Unknown,
-        }
-    }
 }
 
 /// The error from a failed call: a status code and a human-readable message.
@@ -118,11 +80,3 @@ impl Status {
         &self.message
     }
 }
-
-impl fmt::Display for Status {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{:?}: {}", self.code, self.message)
-    }
-}
-
-impl Error for Status {}

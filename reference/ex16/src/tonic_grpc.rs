@@ -5,7 +5,7 @@
 //! Unlike a local call, a remote procedure call can fail because the server is down, rejects it or
 //! never replies (Birrell and Nelson, *Implementing Remote Procedure Calls*, 1984, section 1.3).
 //! gRPC wraps each message in a [`Request`] or [`Response`] with [metadata](MetadataMap), and
-//! reports the outcome as one of seventeen [codes](Code). A service is defined once in a `.proto`
+//! reports the outcome as a [code](Code). A service is defined once in a `.proto`
 //! file ([`build`]), from which clients and servers are generated. Here that code is written by
 //! hand to show how it works, and both ends run in one process.
 //!
@@ -21,7 +21,7 @@
 //!
 //! # Invariants
 //!
-//! - User IDs and e-mail addresses are unique per server, even under concurrent calls.
+//! - User IDs are unique per server, even under concurrent calls.
 //! - A rejected call changes nothing.
 //! - Only the first server to bind an address succeeds.
 //!
@@ -32,7 +32,6 @@
 //! # Common mistakes
 //!
 //! - Returning a hard-coded response from the client instead of calling the server.
-//! - Releasing the lock between checking and inserting an e-mail address, which allows duplicates.
 //! - Deriving IDs from the time, or from a count read under an earlier lock, so concurrent calls
 //!   get the same ID.
 //! - Comparing metadata keys case-sensitively. HTTP/2 lowercases them (RFC 9113, section 8.2).
@@ -50,8 +49,8 @@
 //! let user_id = client.create_user(Request::new(alice)).await?.into_inner().user.id;
 //! let answer = client.get_user(Request::new(GetUserRequest { user_id })).await?;
 //! assert_eq!(answer.into_inner().user.map(|user| user.name), Some("Alice".to_owned()));
-//! # Ok::<(), Box<dyn std::error::Error>>(())
-//! # })?;
+//! # Ok::<(), ex16::Status>(())
+//! # }).unwrap();
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 

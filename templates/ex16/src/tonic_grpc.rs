@@ -1,11 +1,9 @@
-//! EX16: the work of a gRPC framework, without a network.
+//! EX16: the work of a gRPC framework.
 //!
 //! Replace each `todo!()` and choose the internal structure of the types. The names and types of
 //! this interface must not change; the requirements are in the statement. You may split the code
 //! into several modules, provided that you re-export everything here.
 
-use std::error::Error;
-use std::fmt;
 use std::future::Future;
 
 /// A request to look up a user.
@@ -29,7 +27,7 @@ pub struct User {
     pub id: String,
     /// The name.
     pub name: String,
-    /// The e-mail, which no other user has.
+    /// The e-mail.
     pub email: String,
 }
 
@@ -105,16 +103,6 @@ impl<T> Response<T> {
     pub fn get_ref(&self) -> &T {
         todo!("get_ref")
     }
-
-    /// Returns the metadata (extension).
-    pub fn metadata(&self) -> &MetadataMap {
-        todo!("metadata")
-    }
-
-    /// Returns the metadata for writing (extension).
-    pub fn metadata_mut(&mut self) -> &mut MetadataMap {
-        todo!("metadata_mut")
-    }
 }
 
 /// The keys and values that accompany a message (R2).
@@ -134,19 +122,9 @@ impl MetadataMap {
         todo!("insert {key} {value}")
     }
 
-    /// Adds a value to a key (extension).
-    pub fn append(&mut self, key: &str, value: &str) {
-        todo!("append {key} {value}")
-    }
-
     /// Returns the first value of a key.
     pub fn get(&self, key: &str) -> Option<&String> {
         todo!("get {key}")
-    }
-
-    /// Returns all values of a key, in order (extension).
-    pub fn get_all(&self, key: &str) -> Vec<&str> {
-        todo!("get_all {key}")
     }
 }
 
@@ -169,34 +147,17 @@ pub enum Code {
     AlreadyExists = 6,
     /// The caller lacks permission.
     PermissionDenied = 7,
-    /// A quota is exhausted (extension).
-    ResourceExhausted = 8,
-    /// The server is not in the required state (extension).
-    FailedPrecondition = 9,
-    /// A concurrent operation interfered (extension).
-    Aborted = 10,
-    /// The operation went past the valid range (extension).
-    OutOfRange = 11,
     /// The server does not know this method.
     Unimplemented = 12,
     /// The server failed internally.
     Internal = 13,
     /// No server answers.
     Unavailable = 14,
-    /// Data has been lost (extension).
-    DataLoss = 15,
     /// The caller has not identified itself.
     Unauthenticated = 16,
 }
 
-impl Code {
-    /// Returns the code of a number (R3, extension).
-    pub fn from_i32(number: i32) -> Self {
-        todo!("from_i32 {number}")
-    }
-}
-
-/// The reason why a call has no response (R4).
+/// The reason why a call has no response (R3).
 #[derive(Debug, Clone)]
 pub struct Status {
     // Your choice.
@@ -244,15 +205,7 @@ impl Status {
     }
 }
 
-impl fmt::Display for Status {
-    fn fmt(&self, _f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        todo!("fmt (R4)")
-    }
-}
-
-impl Error for Status {}
-
-/// The service: one method for each `rpc` (R5 to R8).
+/// The service: one method for each `rpc` (R4 to R6).
 pub trait UserService: Send + Sync + 'static {
     /// Looks up a user.
     fn get_user(
@@ -300,7 +253,7 @@ impl Server {
     }
 }
 
-/// A server that is not serving yet (R9).
+/// A server that is not serving yet (R7).
 pub struct ServerBuilder {
     // Your choice.
 }
@@ -318,8 +271,10 @@ impl ServerBuilder {
     }
 }
 
-/// A client of the service at an address (R10 to R13).
+/// A client of the service at an address (R7, R8).
 pub struct UserServiceClient {
+    /// The argument of `connect`.
+    pub endpoint: String,
     // Your choice.
 }
 
@@ -333,37 +288,42 @@ impl UserServiceClient {
     pub async fn get_user(&self, req: Request<GetUserRequest>) -> Result<Response<GetUserResponse>, Status> {
         todo!("get_user {req:?}")
     }
-
-    /// Calls the service's `create_user` (extension).
-    pub async fn create_user(&self, req: Request<CreateUserRequest>) -> Result<Response<CreateUserResponse>, Status> {
-        todo!("create_user {req:?}")
-    }
 }
 
 /// The work of a `build.rs`: reading service definitions.
 pub mod build {
     use std::io;
 
-    /// A method: `rpc Method (Request) returns (Response);` (extension).
-    #[derive(Debug, Clone, PartialEq, Eq)]
-    pub struct Rpc {
-        /// The service that the method belongs to.
-        pub service: String,
-        /// The name.
-        pub method: String,
-        /// The request message.
-        pub request: String,
-        /// The response message.
-        pub response: String,
-    }
-
-    /// Reads and validates a file (R15).
+    /// Reads a file (R9).
     pub fn compile_protos(path: &str) -> Result<(), io::Error> {
         todo!("compile_protos {path}")
     }
+}
 
-    /// Returns the methods that a text defines (R14, extension).
-    pub fn parse_proto(source: &str) -> Result<Vec<Rpc>, io::Error> {
-        todo!("parse_proto {source}")
+// Optional extensions: you may leave or delete everything below.
+
+impl MetadataMap {
+    /// Adds a value to a key (extension).
+    pub fn append(&mut self, key: &str, value: &str) {
+        todo!("append {key} {value}")
+    }
+
+    /// Returns all values of a key, in order (extension).
+    pub fn get_all(&self, key: &str) -> Vec<&str> {
+        todo!("get_all {key}")
+    }
+}
+
+impl<T> Response<T> {
+    /// Returns the metadata (extension).
+    pub fn metadata(&self) -> &MetadataMap {
+        todo!("metadata")
+    }
+}
+
+impl UserServiceClient {
+    /// Calls the service's `create_user` (extension).
+    pub async fn create_user(&self, req: Request<CreateUserRequest>) -> Result<Response<CreateUserResponse>, Status> {
+        todo!("create_user {req:?}")
     }
 }

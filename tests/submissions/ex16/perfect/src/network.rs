@@ -55,18 +55,14 @@ impl ServerBuilder {
         self
     }
 
-    /// Ouvre la porte.
+    /// Ouvre la porte, et sert sans fin.
     pub async fn serve(self, addr: &str) -> Result<(), Status> {
         if !is_address(addr) {
             return Err(Status::invalid_argument(addr));
         }
         let (door, calls) = mpsc::unbounded_channel();
-        let mut doors = doors();
-        if doors.get(addr).is_some_and(|door| !door.is_closed()) {
-            return Err(Status::new(Code::FailedPrecondition, "adresse prise"));
-        }
-        doors.insert(addr.to_string(), door);
-        tokio::spawn(answer(self.users, calls));
+        doors().insert(addr.to_string(), door);
+        answer(self.users, calls).await;
         Ok(())
     }
 }
@@ -92,7 +88,7 @@ async fn answer(users: Option<Arc<UserServiceServer>>, mut calls: mpsc::Unbounde
 
 /// Un client.
 pub struct UserServiceClient {
-    address: String,
+    endpoint: String,
 }
 
 impl UserServiceClient {
@@ -100,7 +96,7 @@ impl UserServiceClient {
     pub async fn connect(endpoint: &str) -> Result<Self, Status> {
         match endpoint.strip_prefix("http://") {
             Some(address) if is_address(address) => Ok(Self {
-                address: address.to_string(),
+                endpoint: address.to_string(),
             }),
             _ => Err(Status::invalid_argument(endpoint)),
         }
@@ -109,7 +105,7 @@ impl UserServiceClient {
     async fn call<Q, A>(&self, call: fn(Q, oneshot::Sender<Answer<A>>) -> Call, request: Q) -> Answer<A> {
         let nobody = || Status::new(Code::Unavailable, "personne");
         let (reply, answer) = oneshot::channel();
-        let door = doors().get(&self.address).cloned().ok_or_else(nobody)?;
+        let door = doors().get(&self.endpoint).cloned().ok_or_else(nobody)?;
         door.send(call(request, reply)).map_err(|_| nobody())?;
         answer.await.map_err(|_| nobody())?
     }

@@ -42,34 +42,6 @@ pub enum Code {
     Unauthenticated,
 }
 
-const ALL: [Code; 17] = [
-    Code::Ok,
-    Code::Cancelled,
-    Code::Unknown,
-    Code::InvalidArgument,
-    Code::DeadlineExceeded,
-    Code::NotFound,
-    Code::AlreadyExists,
-    Code::PermissionDenied,
-    Code::ResourceExhausted,
-    Code::FailedPrecondition,
-    Code::Aborted,
-    Code::OutOfRange,
-    Code::Unimplemented,
-    Code::Internal,
-    Code::Unavailable,
-    Code::DataLoss,
-    Code::Unauthenticated,
-];
-
-impl Code {
-    /// Celui de ce numéro.
-    pub fn from_i32(number: i32) -> Self {
-        let known = usize::try_from(number).ok().and_then(|number| ALL.get(number));
-        known.copied().unwrap_or(Self::Unknown)
-    }
-}
-
 /// Une erreur.
 #[derive(Debug, Clone)]
 pub struct Status(Code, String);
