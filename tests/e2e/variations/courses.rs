@@ -16,6 +16,7 @@ mod cargo_config;
 mod checks;
 mod classes;
 mod corrections;
+mod course_text;
 mod crates;
 mod disk;
 mod doctests;

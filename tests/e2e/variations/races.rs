@@ -101,8 +101,8 @@ fn race_is_reported_with_its_line_and_replayed() {
     let student = Student::new();
     let place = student.replace_lock(
         "let mut users = self.users.write().await;
-        let emails = users.emails.clone();
-        { let _unlocked = users; } users = self.users.write().await; users.emails = emails;",
+        let copy = users.clone();
+        { let _unlocked = users; } users = self.users.write().await; *users = copy;",
     );
     student
         .run("grade ex16 --format json --output card.json")

@@ -65,32 +65,24 @@ fn assignments_decide_which_exercises_count_and_when_they_are_due() {
 }
 
 #[test]
-#[ignore = "builds another kit"]
-fn switching_extensions_off_changes_marks_statements_and_public_tests() {
-    let course = small_course("ex00");
-    let work = scratch();
-    edit(
-        &course.path().join("exercises/ex00/exercise.toml"),
-        "id = \"R5\"",
-        "id = \"R5\"\nextension = true",
-    );
-    edit(
-        &course.path().join("rubrics/course.toml"),
-        "# extensions =",
-        "extensions =",
-    );
-    let graded = grade(&Sample::named("ex00", "perfect"), "-f json")
-        .option("--course", course.path())
-        .run()
-        .expect(0);
-    assert_eq!(graded.json()["mark"], 100.0);
-    assert!(!graded.stdout.contains("\"R5\""));
-    moulinette(["init", arg(work.path()), "--course", arg(course.path())]).expect(0);
-    let read = |name| fs::read_to_string(work.path().join(name)).unwrap();
-    let statement = read("ex00/STATEMENT.md");
-    assert!(
-        statement.contains("Encoding.** *(extension, 0 pt)*")
-            && !statement.contains("| Byte encoding")
-    );
-    assert!(read("ex00/tests/spec.rs").contains("not graded\"]\nfn test_serialization_roundtrip"));
+fn extensions_count_only_if_they_are_switched_on() {
+    let course = small_course("ex26");
+    for is_on in [false, true] {
+        if is_on {
+            let settings = course.path().join("rubrics/course.toml");
+            edit(&settings, "# extensions =", "extensions =");
+        }
+
+        let card = grade(&Sample::named("ex26", "from-the-text"), "")
+            .option("--course", course.path())
+            .card();
+        assert_eq!(card.to_string().contains("not_compiled"), is_on);
+        assert_eq!(card["exercises"][0].get("cap"), None);
+
+        let work = scratch();
+        moulinette(["init", arg(work.path()), "--course", arg(course.path())]).expect(0);
+        let read = |name| fs::read_to_string(work.path().join(name)).unwrap();
+        assert_eq!(read("ex26/STATEMENT.md").contains("*(extension)*"), is_on);
+        assert_eq!(read("ex26/tests/spec.rs").contains("not graded\"]"), !is_on);
+    }
 }
