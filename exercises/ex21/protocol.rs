@@ -1,415 +1,176 @@
-//! The protocol of EX21: single-leader, multi-leader and leaderless clusters.
+//! The protocol of EX21. Keys, values and node IDs are numbers, which the driver writes as strings.
 //!
-//! Steps number nodes, leaders and keys; [`name`] gives the strings passed to the submission. The
-//! leaderless cluster is called a *ring*, as in Dynamo. A write and a read are `put` and `get` with
-//! a single leader, and `store` and `load` on the ring.
+//! Times are virtual milliseconds.
 
 use std::collections::BTreeMap;
-use std::fmt;
 
 use runner::schedule::{Raced, Schedule};
 use serde::{Deserialize, Serialize};
 
-/// The number of a node, a leader or a key.
-pub type Slot = u16;
+/// The value of one key on each node that has the key, by node ID.
+pub type Copies = BTreeMap<String, String>;
 
-/// The number of the name `N1`.
-const UPPER_CASE: Slot = 9001;
-/// The number of the name `n1` with a trailing space.
-const PADDED: Slot = 9002;
-/// The number of the name `é:/n1`.
-const PREFIXED: Slot = 9003;
-
-/// The numbers of `n1` and of the names that an inexact comparison confuses with `n1`.
-pub const RELATED: [Slot; 5] = [1, 10, UPPER_CASE, PADDED, PREFIXED];
-
-/// How many followers a write waits for.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+/// A `ReplicationMode`.
+#[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
 pub enum Mode {
-    /// All.
+    /// Waits for all followers.
     Synchronous,
-    /// None.
+    /// Waits for no follower.
     Asynchronous,
-    /// This many.
-    SemiSynchronous(u16),
+    /// Waits for this many followers.
+    SemiSynchronous(usize),
 }
 
-/// The result of a write.
-#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub enum WriteResult {
-    /// `Ok(())`.
-    Accepted,
-    /// There is no such leader.
-    NoLeader,
-    /// Too few nodes are available.
-    QuorumNotReached,
-    /// Any other error.
-    Refused,
+/// The circumstances of a write to the leader.
+#[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
+pub enum Timing {
+    /// Nothing is delayed.
+    Normal,
+    /// The tasks that the write spawns start after the tasks of the next write.
+    TasksStartLate,
+    /// Readers hold the `data` of some followers, at most until the write returns.
+    SlowFollowers {
+        /// One bit per follower, in the order in which the followers were added.
+        mask: u8,
+        /// The longest time for which the locks are held.
+        ms: u64,
+    },
 }
 
-impl fmt::Debug for WriteResult {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            Self::Accepted => "Ok(())",
-            Self::NoLeader => "Err(NoLeader)",
-            Self::QuorumNotReached => "Err(QuorumNotReached)",
-            Self::Refused => "Err(another error)",
-        })
-    }
-}
-
-/// A write, and how long it took.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub struct TimedWrite {
-    /// The result.
-    pub result: WriteResult,
-    /// The duration in milliseconds of virtual time.
-    pub milliseconds: u64,
-}
-
-/// A write, and the data of the nodes when the write had returned.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct ObservedWrite {
-    /// The result.
-    pub result: WriteResult,
-    /// Each node's value of the written key.
+/// A write to the leader, at the moment when it returns.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+pub struct Written {
+    /// Whether the result is `Ok`.
+    pub is_ok: bool,
+    /// The duration of the call.
+    pub took_ms: u64,
+    /// The values of the key.
     pub copies: Copies,
 }
 
-/// A conflict resolver.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+/// A call in a race on a single-leader cluster.
+#[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
+pub enum LeaderCall {
+    /// Writes this value to key 0.
+    Write(u16),
+    /// `elect_leader`.
+    Elect,
+}
+
+/// A call on a leaderless cluster.
+#[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
+pub enum QuorumCall {
+    /// `write`, with a key and a value.
+    Write(u8, u16),
+    /// `read`, with a key.
+    Read(u8),
+    /// `set_available`, with a node's index.
+    SetAvailable(usize, bool),
+    /// `anti_entropy`.
+    AntiEntropy,
+}
+
+/// The parameters of a leaderless cluster.
+#[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
+pub struct Quorums {
+    /// The number of nodes.
+    pub n: usize,
+    /// The read quorum.
+    pub r: usize,
+    /// The write quorum.
+    pub w: usize,
+}
+
+/// The data of a node: the version and the value of each key.
+pub type Table = BTreeMap<String, (u64, String)>;
+
+/// The effects of a [`QuorumCall`].
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+pub struct Observed {
+    /// The value that was read, or successfully written.
+    pub value: Option<String>,
+    /// The data of each node when the call returns.
+    pub at_return: Vec<Table>,
+    /// The data of each node after background tasks have had time to finish.
+    pub settled: Vec<Table>,
+}
+
+/// A `ConflictResolver`.
+#[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
 pub enum Resolver {
-    /// The last write wins.
+    /// `LastWriteWins`.
     LastWrite,
-    /// Both are kept: `v1` and `v2` make `v1+v2`, in whichever order.
-    Union,
-    /// Like `Union`, but repeated parts are kept: `v1` and `v1` make `v1+v1`.
+    /// `Merge`, with a function that adds two numbers.
     Sum,
 }
 
-/// The fields of a `ConflictableValue`.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+/// A `ConflictableValue`.
+#[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
 pub struct Conflictable {
     /// The value.
-    pub value: String,
-    /// The leader that wrote it.
-    pub origin: String,
-    /// Nanoseconds since 1970.
-    pub nanos: i64,
-    /// Its version.
+    pub value: u16,
+    /// The version.
     pub version: u64,
+    /// The timestamp, in milliseconds since 1970.
+    pub ms: u32,
+    /// The ID of the leader that accepted the value.
+    pub origin: u8,
 }
 
-/// Replaces a timestamp that no argument had, which keeps clock readings out of reports.
-pub const OTHER_TIME: i64 = i64::MIN;
+/// The writes between two replications. Each has a leader, a key and a value.
+pub type Round = Vec<(u8, u8, u16)>;
 
-/// A call on the single-leader cluster that runs concurrently with another. All use the key `k0`.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub enum LeaderOp {
-    /// Writes the value with this number: `w1`, `w2` and so on.
-    Write(Slot),
-    /// Reads from the leader.
-    Read,
-    /// Elects a leader.
-    Elect,
-    /// Adds a node with a lag of 5 ms.
-    Join(Slot),
-    /// Removes a node.
-    Remove(Slot),
-}
-
-/// Like [`LeaderOp`], on the multi-leader cluster.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub enum RegionOp {
-    /// Writes to one leader.
-    Write {
-        /// The number of the leader.
-        leader: Slot,
-        /// The number of the value.
-        value: Slot,
-    },
-    /// Has the leaders replicate.
-    Replicate,
-    /// Adds a leader.
-    Join(Slot),
-}
-
-/// Like [`LeaderOp`], on the leaderless cluster.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub enum RingOp {
-    /// Writes the value with this number.
-    Write(Slot),
-    /// Reads.
-    Read,
-    /// Runs anti-entropy.
-    AntiEntropy,
-    /// Makes a node available.
-    Recover(Slot),
-}
-
-/// The result of a concurrent call.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Outcome {
-    /// A write of this value was accepted.
-    Wrote(String),
-    /// A write was rejected.
-    Rejected,
-    /// A read returned this.
-    Read(Option<String>),
-    /// Another call returned.
-    Done,
-}
-
-impl fmt::Display for LeaderOp {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match *self {
-            Self::Write(value) => write!(f, "cluster.write(\"k0\".into(), {:?}.into())", name('w', value)),
-            Self::Read => f.write_str("cluster.read_from_leader(\"k0\")"),
-            Self::Elect => f.write_str("cluster.elect_leader()"),
-            Self::Join(node) => write!(f, "cluster.add_node({:?}, 5)", name('n', node)),
-            Self::Remove(node) => write!(f, "cluster.remove_node({:?})", name('n', node)),
-        }
+fn show_call(call: QuorumCall) -> String {
+    match call {
+        QuorumCall::Write(key, value) => format!("cluster.write(\"{key}\", \"{value}\").await"),
+        QuorumCall::Read(key) => format!("cluster.read(\"{key}\").await"),
+        QuorumCall::SetAvailable(node, available) => format!("cluster.set_available(\"{node}\", {available}).await"),
+        QuorumCall::AntiEntropy => "cluster.anti_entropy().await".to_owned(),
     }
-}
-
-impl fmt::Display for RegionOp {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match *self {
-            Self::Write { leader, value } => {
-                let leader = name('l', leader);
-                let value = name('w', value);
-                write!(f, "cluster.write({leader:?}, \"k0\".into(), {value:?}.into())")
-            }
-            Self::Replicate => f.write_str("cluster.replicate()"),
-            Self::Join(leader) => write!(f, "cluster.add_leader({:?}, \"region0\")", name('l', leader)),
-        }
-    }
-}
-
-impl fmt::Display for RingOp {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match *self {
-            Self::Write(value) => write!(f, "cluster.write(\"k0\".into(), {:?}.into())", name('w', value)),
-            Self::Read => f.write_str("cluster.read(\"k0\")"),
-            Self::AntiEntropy => f.write_str("cluster.anti_entropy()"),
-            Self::Recover(node) => write!(f, "cluster.set_available({:?}, true)", name('n', node)),
-        }
-    }
-}
-
-/// A write that a node keeps for an unavailable node.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Hint {
-    /// The node that missed the write.
-    pub target: String,
-    /// The key.
-    pub key: String,
-    /// The value.
-    pub value: String,
-}
-
-/// The value of a key by node. Nodes that lack the key are omitted.
-pub type Copies = BTreeMap<String, String>;
-
-/// Returns a name such as `n1`, or a variant of it for the last numbers in [`RELATED`].
-#[must_use]
-pub fn name(letter: char, number: Slot) -> String {
-    match number {
-        UPPER_CASE => format!("{}1", letter.to_ascii_uppercase()),
-        PADDED => format!("{letter}1 "),
-        PREFIXED => format!("é:/{letter}1"),
-        _ => format!("{letter}{number}"),
-    }
-}
-
-/// Returns whether the statement specifies a leaderless cluster of size `n`, with the read quorum
-/// `r` and the write quorum `w`, that has so many `nodes`.
-#[must_use]
-pub fn is_valid_ring(n: u16, r: u16, w: u16, nodes: u16) -> bool {
-    let quorums_fit = r <= n && w <= n;
-    let quorums_overlap = u32::from(r) + u32::from(w) > u32::from(n);
-    quorums_fit && quorums_overlap && (w..=n).contains(&nodes)
-}
-
-/// Returns the variant of `ReplicationMode` as a trace prints it.
-fn mode_text(mode: Mode) -> String {
-    match mode {
-        Mode::SemiSynchronous(acks) => format!("SemiSynchronous {{ min_acks: {acks} }}"),
-        Mode::Synchronous | Mode::Asynchronous => format!("{mode:?}"),
-    }
-}
-
-/// Returns the `ConflictResolver` as a trace prints it.
-fn resolver_text(resolver: Resolver) -> &'static str {
-    match resolver {
-        Resolver::LastWrite => "ConflictResolver::LastWriteWins",
-        Resolver::Sum => "ConflictResolver::Merge(/* `a` and `b` make `a+b`, `a` and `a` make `a+a` */)",
-        Resolver::Union => "ConflictResolver::Merge(/* `a` and `b` make `a+b` */)",
-    }
-}
-
-/// Returns the statements that add the followers `n1`, `n2` and so on, with these `lags`.
-fn followers_text(lags: &[u32]) -> String {
-    let mut statements = Vec::new();
-    for (node, lag) in (1..).zip(lags) {
-        statements.push(format!(" cluster.add_node({:?}, {lag}).await;", name('n', node)));
-    }
-    statements.concat()
-}
-
-/// Returns the statement that makes exactly these `nodes` unavailable.
-fn outage_text(nodes: &[Slot]) -> String {
-    let names: Vec<String> = nodes.iter().map(|node| name('n', *node)).collect();
-    if names.is_empty() {
-        return "/* for each unavailable node: */ cluster.set_available(id, true).await;".to_owned();
-    }
-    format!("for id in {names:?} {{ cluster.set_available(id, false).await; }} // then all others become available")
 }
 
 runner::protocol! {
-    /// One cluster of each kind. Steps on a cluster that was never made do nothing.
+    /// The steps of a script. A step does nothing if its cluster has not been created.
     pub trait Clusters {
-        /// Makes a cluster in which `n0` leads, and adds followers `n1`, `n2`.. with these lags.
-        fn single_leader(mode: Mode, lags: Vec<u32>) => {
-            format!("let cluster = SingleLeaderCluster::new(ReplicationMode::{}); cluster.add_node(\"n0\", 0).await; cluster.elect_leader().await;{}", mode_text(*mode), followers_text(lags))
-        };
-        /// Makes a cluster without nodes.
-        fn empty_cluster(mode: Mode) => { format!("let cluster = SingleLeaderCluster::new(ReplicationMode::{});", mode_text(*mode)) };
-        /// Adds a node.
-        fn join(node: Slot, lag: u32) => {
-            format!("cluster.add_node(\"{}\", {lag}).await;", name('n', *node))
-        };
-        /// Removes a node.
-        fn remove_node(node: Slot) => {
-            format!("cluster.remove_node(\"{}\").await;", name('n', *node))
-        };
-        /// Removes the node that was elected last, if it is still there.
-        fn remove_leader() => "cluster.remove_node(/* the node that was elected last */).await;";
-        /// Changes the lag of a node.
-        fn set_lag(node: Slot, lag: u32) => {
-            format!("cluster.set_lag(\"{}\", {lag}).await;", name('n', *node))
-        };
-        /// Elects a leader.
+        /// Creates a single-leader cluster without nodes.
+        fn single_leader(mode: Mode) => "let cluster = SingleLeaderCluster::new({mode:?})";
+        /// Adds an empty follower, unless the cluster has that ID.
+        fn add_node(id: u8, lag: u64) =>
+            "cluster.add_node(ReplicaNode {{ id: \"{id}\", replication_lag: {lag}, .. }}).await";
+        /// Holds an election.
         fn elect() -> Option<String> => "cluster.elect_leader().await";
-        /// Returns the nodes with `is_leader`, sorted.
-        fn leaders() -> Vec<String> => "cluster.nodes().await // the IDs of the nodes with is_leader";
-        /// The nodes and their lags. Sorted.
-        fn lags() -> Vec<(String, u64)> => "cluster.nodes().await // id, replication_lag";
         /// Writes to the leader.
-        fn put(key: Slot, value: String) -> Option<WriteResult> => {
-            format!("cluster.write(\"{}\".into(), {value:?}.into()).await", name('k', *key))
-        };
-        /// Writes to the leader and measures the duration.
-        fn put_timed(key: Slot, value: String) -> Option<TimedWrite> => {
-            format!("cluster.write(\"{}\".into(), {value:?}.into()).await // how long it takes", name('k', *key))
-        };
-        /// Writes `count` keys, each in a task that starts while the earlier writes may still wait.
-        /// Each task looks at the nodes as soon as its write has returned.
-        fn put_overlapping(count: Slot, value: String) -> Vec<ObservedWrite> => {
-            format!("for i in 0..{count} {{ spawn(cluster.write(format!(\"k{{i}}\"), {value:?}.into())); }} // each result, and the key's value on each node when that write returns")
-        };
+        fn put(key: u8, value: u16, timing: Timing) -> Written =>
+            "cluster.write(\"{key}\", \"{value}\").await /* {timing:?} */";
         /// Reads from the leader.
-        fn get(key: Slot) -> Option<String> => {
-            format!("cluster.read_from_leader(\"{}\").await", name('k', *key))
-        };
-        /// Returns each node's value of a key.
-        fn copies(key: Slot) -> Copies => {
-            format!("cluster.nodes().await // the value of {} on each node", name('k', *key))
-        };
-        /// The largest version of a key that a node holds.
-        fn version(key: Slot) -> Option<u64> => {
-            format!("cluster.nodes().await // the largest version of {}", name('k', *key))
-        };
-        /// Lets time pass.
-        fn wait(milliseconds: u32) => "tokio::time::sleep(Duration::from_millis({milliseconds})).await;";
-        /// Runs two calls on two threads.
-        fn race_leader(first: LeaderOp, second: LeaderOp, schedule: Schedule) -> Raced<Outcome> => "race(|| {first}, || {second})";
+        fn get(key: u8) -> Option<String> => "cluster.read_from_leader(\"{key}\").await";
+        /// Lets background tasks finish, and looks at the nodes.
+        fn settled_copies(key: u8) -> Copies => "/* a minute later: key \"{key}\" on each node */";
+        /// Makes two calls on two threads. Each returns the value that it has written.
+        fn race_leader(a: LeaderCall, b: LeaderCall, schedule: Schedule) -> Raced<Option<String>> =>
+            "race(|| {a:?}, || {b:?})";
 
-        /// Makes a cluster with leaders `l0`, `l1`...
-        fn multi_leader(resolver: Resolver, leaders: u16) => {
-            format!("let cluster = MultiLeaderCluster::new({}); for i in 0..{leaders} {{ cluster.add_leader(&format!(\"l{{i}}\"), &format!(\"region{{}}\", i % 2)).await; }}", resolver_text(*resolver))
-        };
-        /// Adds a leader.
-        fn add_leader(leader: Slot) => {
-            format!("cluster.add_leader(\"{}\", \"region{}\").await;", name('l', *leader), leader % 2)
-        };
-        /// The leaders and their regions. Sorted.
-        fn leader_regions() -> Vec<(String, String)> => "cluster.leaders().await // id, region";
-        /// Writes to one leader.
-        fn put_at(leader: Slot, key: Slot, value: String) -> Option<WriteResult> => {
-            format!("cluster.write(\"{}\", \"{}\".into(), {value:?}.into()).await", name('l', *leader), name('k', *key))
-        };
-        /// Returns each leader's value of a key.
-        fn leader_copies(key: Slot) -> Copies => {
-            format!("cluster.leaders().await // the value of {} on each node", name('k', *key))
-        };
-        /// Has the leaders replicate.
-        fn replicate() => "cluster.replicate().await;";
-        /// Runs two calls on two threads.
-        fn race_regions(first: RegionOp, second: RegionOp, schedule: Schedule) -> Raced<Outcome> => "race(|| {first}, || {second})";
-        /// Resolves a conflict on a new cluster.
-        fn resolve(resolver: Resolver, left: Conflictable, right: Conflictable) -> Conflictable => {
-            format!("resolve_conflict(&{left:?}, &{right:?}) // {}", resolver_text(*resolver))
-        };
+        /// Returns whether `LeaderlessCluster::new` does not panic.
+        fn accepts_quorums(quorums: Quorums) -> bool => "LeaderlessCluster::new({quorums:?}) /* returns? */";
+        /// Creates a leaderless cluster. `versions[node][key]` is a version that the node already
+        /// holds, or 0 for none. Its value is the version too.
+        fn leaderless(quorums: Quorums, versions: Vec<Vec<u8>>) -> Vec<Table> =>
+            "let cluster = LeaderlessCluster::new({quorums:?}) /* add n nodes; versions held: {versions:?} */";
+        /// Makes a call on the leaderless cluster.
+        fn perform(call: QuorumCall) -> Observed => { show_call(*call) };
+        /// Makes two calls on two threads. Each returns the value that it has read or written.
+        fn race_quorum(a: QuorumCall, b: QuorumCall, schedule: Schedule) -> Raced<Option<String>> =>
+            "race(|| {a:?}, || {b:?})";
 
-        /// Whether a cluster with these quorums can be made.
-        fn accepts_quorums(n: u16, r: u16, w: u16) -> bool => "LeaderlessCluster::new({n}, {r}, {w}) // false if it panics";
-        /// Creates a leaderless cluster with `nodes` nodes, unless the quorums are invalid or
-        /// `nodes` is outside `w..=n`.
-        fn ring(n: u16, r: u16, w: u16, nodes: u16) => "let cluster = LeaderlessCluster::new({n}, {r}, {w}); for i in 0..{nodes} {{ cluster.add_node(&format!(\"n{{i}}\")).await; }}";
-        /// Adds a node.
-        fn join_ring(node: Slot) => {
-            format!("cluster.add_node(\"{}\").await;", name('n', *node))
-        };
-        /// Makes these nodes unavailable, then all others available.
-        fn set_unavailable(nodes: Vec<Slot>) => { outage_text(nodes) };
-        /// Makes a node unavailable.
-        fn leave(node: Slot) => {
-            format!("cluster.set_available(\"{}\", false).await;", name('n', *node))
-        };
-        /// Makes a node available.
-        fn recover(node: Slot) => {
-            format!("cluster.set_available(\"{}\", true).await;", name('n', *node))
-        };
-        /// Returns the available nodes, sorted.
-        fn available_nodes() -> Vec<String> => "cluster.nodes().await // the IDs of the available nodes";
-        /// Writes to the leaderless cluster.
-        fn store(key: Slot, value: String) -> Option<WriteResult> => {
-            format!("cluster.write(\"{}\".into(), {value:?}.into()).await", name('k', *key))
-        };
-        /// Reads.
-        fn load(key: Slot) -> Option<String> => {
-            format!("cluster.read(\"{}\").await", name('k', *key))
-        };
-        /// Returns each node's value of a key, including unavailable nodes.
-        fn ring_copies(key: Slot) -> Copies => {
-            format!("cluster.nodes().await // the value of {} on each node", name('k', *key))
-        };
-        /// Returns the largest version of a key on any node.
-        fn ring_version(key: Slot) -> Option<u64> => {
-            format!("cluster.nodes().await // the largest version of {}", name('k', *key))
-        };
-        /// Returns the newest hint for each target and key on the available nodes, sorted.
-        fn hints() -> Vec<Hint> => "cluster.nodes().await // the hints of those that are available: target, key, value";
-        /// Writes `count` keys to the single leader.
-        fn put_keys(count: Slot) => "for i in 0..{count} {{ cluster.write(format!(\"k{{i}}\"), \"v\".into()).await; }}";
-        /// Writes `count` keys to leader `l0`.
-        fn put_keys_at(count: Slot) => "for i in 0..{count} {{ cluster.write(\"l0\", format!(\"k{{i}}\"), \"v\".into()).await; }}";
-        /// Writes `count` keys to the leaderless cluster. Returns whether all were accepted.
-        fn store_keys(count: Slot) -> bool => "for i in 0..{count} {{ cluster.write(format!(\"k{{i}}\"), \"v\".into()).await; }} // whether all succeed";
-        /// Writes one key of the single-leader cluster `count` times.
-        fn put_often(key: Slot, count: u16) => "for _ in 0..{count} {{ cluster.write(\"k{key}\".into(), \"v\".into()).await; }}";
-        /// Writes one key of the leaderless cluster `count` times.
-        fn store_often(key: Slot, count: u16) => "for _ in 0..{count} {{ cluster.write(\"k{key}\".into(), \"v\".into()).await; }}";
-        /// Counts the keys on each node of the single-leader cluster.
-        fn replica_sizes() -> BTreeMap<String, usize> => "cluster.nodes().await // the number of keys on each node";
-        /// Counts the keys on each leader.
-        fn leader_sizes() -> BTreeMap<String, usize> => "cluster.leaders().await // the number of keys on each node";
-        /// Counts the keys on each node of the leaderless cluster.
-        fn ring_sizes() -> BTreeMap<String, usize> => "cluster.nodes().await // the number of keys on each node";
-        /// Runs the anti-entropy process.
-        fn anti_entropy() => "cluster.anti_entropy().await;";
-        /// Runs two calls on two threads.
-        fn race_ring(first: RingOp, second: RingOp, schedule: Schedule) -> Raced<Outcome> => "race(|| {first}, || {second})";
+        /// Returns the value and the version of a resolved conflict.
+        fn resolve(resolver: Resolver, left: Conflictable, right: Conflictable) -> (String, u64) =>
+            "MultiLeaderCluster::new({resolver:?}).resolve_conflict({left:?}, {right:?})";
+
+        /// Removes the node that was last elected.
+        fn remove_leader() => "cluster.remove_node(leader).await";
+        /// Replicates among three leaders after each round. Returns the copies of key 0 before and
+        /// after each replication.
+        fn replicate(resolver: Resolver, rounds: Vec<Round>) -> Vec<(Copies, Copies)> =>
+            "/* {resolver:?}; rounds of write(leader, key, value): {rounds:?}; key 0 around each */ replicate()";
     }
 }

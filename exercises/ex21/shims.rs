@@ -2,12 +2,7 @@
 //!
 //! This file is not a module. The grader adds each item to a submission that lacks it.
 
-impl LeaderlessCluster {
-    pub fn read_quorum(&self) -> usize {
-        self.read_quorum
-    }
-
-    pub fn write_quorum(&self) -> usize {
-        self.write_quorum
-    }
+pub struct LeaderlessCluster {
+    pub read_quorum: usize,
+    pub write_quorum: usize,
 }

@@ -1,6 +1,6 @@
 //! The workload of the budget: single-key calls on a large leaderless cluster.
 
-use ex21::LeaderlessCluster;
+use ex21::{LeaderlessCluster, QuorumNode};
 use runner::Work;
 use runner::aio::{Flavor, Runtime};
 
@@ -12,7 +12,13 @@ fn write_and_read(size: usize) -> Work {
     let keys: Vec<_> = (0..size).map(|key| format!("key-{key:05}")).collect();
     let cluster = runtime.block_on(async {
         let cluster = LeaderlessCluster::new(3, 2, 2);
-        for node in ["a", "b", "c"] {
+        for id in ["a", "b", "c"] {
+            let node = QuorumNode {
+                id: id.into(),
+                data: Default::default(),
+                available: true,
+                hints: Default::default(),
+            };
             cluster.add_node(node).await;
         }
         for key in &keys {

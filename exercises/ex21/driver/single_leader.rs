@@ -1,243 +1,163 @@
 //! The cluster with one leader.
 
-use super::{Driver, NodeState, Snapshot, outcome, unless_deadlocked, write_result};
-use ex21::{ReplicationMode, SingleLeaderCluster};
-use ex21_protocol::{Copies, LeaderOp, Mode, ObservedWrite, Outcome, Slot, TimedWrite, WriteResult, name};
-use runner::aio::Boxed;
-use runner::collections::VecSet;
-use runner::schedule::{Raced, Schedule};
-use runner::sorting::sort;
-use std::rc::Rc;
-use tokio::time::Instant;
+use super::{DEADLOCK_TIMEOUT, SETTLING_TIME, run, wait_for_next_timestamp};
+use ex21::{ReplicaNode, ReplicationMode, SingleLeaderCluster, VersionedValue};
+use ex21_protocol::{Copies, LeaderCall, Mode, Timing, Written};
+use runner::aio::{Boxed, Runtime};
+use runner::trace;
+use std::collections::HashMap;
+use std::sync::Arc;
+use std::task::{Context, Poll, Waker};
+use std::time::Duration;
+use tokio::runtime::Handle;
+use tokio::sync::{RwLock, RwLockReadGuard};
+use tokio::time::{Instant, sleep, timeout};
 
-/// A cluster and its members, tracked so that only valid additions and removals are made.
-#[derive(Default)]
-pub struct Single {
-    cluster: Option<Rc<SingleLeaderCluster>>,
-    nodes: VecSet<Slot>,
-    /// The node that was elected last.
-    elected: Option<Slot>,
+type Data = HashMap<String, VersionedValue>;
+
+/// The ID of a follower, and the lock that keeps writes from reaching that follower.
+type HeldLock<'a> = (&'a str, RwLockReadGuard<'a, Data>);
+
+/// A cluster, the data of its nodes, and the result of its last election.
+pub(super) struct SingleLeader {
+    cluster: SingleLeaderCluster,
+    nodes: Vec<(String, Arc<RwLock<Data>>)>,
+    leader: Option<String>,
 }
 
-/// Replaces the cluster by a new one without nodes.
-pub(super) fn empty_cluster(driver: &mut Driver, mode: Mode) {
-    let mode = match mode {
-        Mode::Synchronous => ReplicationMode::Synchronous,
-        Mode::Asynchronous => ReplicationMode::Asynchronous,
-        Mode::SemiSynchronous(acks) => ReplicationMode::SemiSynchronous {
-            min_acks: usize::from(acks),
-        },
-    };
-    let cluster = driver.run(async { SingleLeaderCluster::new(mode) });
-    driver.single.cluster = Some(Rc::new(cluster));
-    driver.single.nodes.clear();
-    driver.single.elected = None;
-}
-
-/// Replaces the cluster by a new one in which `n0` leads followers with these `lags`.
-pub(super) fn single_leader(driver: &mut Driver, mode: Mode, lags: Vec<u32>) {
-    empty_cluster(driver, mode);
-    join(driver, 0, 0);
-    elect(driver);
-    for (node, lag) in (1..).zip(lags) {
-        join(driver, node, lag);
-    }
-}
-
-/// Adds a follower, unless the cluster has that node already.
-pub(super) fn join(driver: &mut Driver, node: Slot, lag: u32) {
-    let is_new = driver.single.nodes.insert(node);
-    if is_new && let Some(cluster) = &driver.single.cluster {
-        driver.run(cluster.add_node(&name('n', node), u64::from(lag)));
-    }
-}
-
-/// Removes a node, if the cluster has that node.
-pub(super) fn remove_node(driver: &mut Driver, node: Slot) {
-    let was_member = driver.single.nodes.remove(&node);
-    if was_member && let Some(cluster) = &driver.single.cluster {
-        runner::trace::crash(name('n', node));
-        driver.run(cluster.remove_node(&name('n', node)));
-    }
-}
-
-/// Removes the node that was elected last, if the cluster still has that node.
-pub(super) fn remove_leader(driver: &mut Driver) {
-    if let Some(node) = driver.single.elected.take() {
-        remove_node(driver, node);
-    }
-}
-
-/// Changes the lag of a node, if the cluster has that node.
-pub(super) fn set_lag(driver: &mut Driver, node: Slot, lag: u32) {
-    let is_member = driver.single.nodes.contains(&node);
-    if is_member && let Some(cluster) = &driver.single.cluster {
-        driver.run(cluster.set_lag(&name('n', node), u64::from(lag)));
-    }
-}
-
-/// Elects a leader, and remembers the winner for [`remove_leader`].
-pub(super) fn elect(driver: &mut Driver) -> Option<String> {
-    let cluster = driver.single.cluster.as_ref()?;
-    let id = driver.run(cluster.elect_leader())?;
-    driver.single.elected = driver.single.nodes.iter().copied().find(|node| name('n', *node) == id);
-    Some(id)
-}
-
-/// Returns the sorted IDs of the nodes with `is_leader`.
-pub(super) fn leaders(driver: &mut Driver) -> Vec<String> {
-    let Some(cluster) = &driver.single.cluster else {
-        return Vec::new();
-    };
-    let nodes = driver.run(cluster.nodes());
-    let leaders = nodes.into_iter().filter(|node| node.is_leader);
-    let mut names: Vec<String> = leaders.map(|node| node.id).collect();
-    sort(&mut names);
-    names
-}
-
-/// Returns the ID and the lag of each node, sorted.
-pub(super) fn lags(driver: &mut Driver) -> Vec<(String, u64)> {
-    let Some(cluster) = &driver.single.cluster else {
-        return Vec::new();
-    };
-    let nodes = driver.run(cluster.nodes());
-    let mut lags: Vec<(String, u64)> = nodes.into_iter().map(|node| (node.id, node.replication_lag)).collect();
-    sort(&mut lags);
-    lags
-}
-
-pub(super) fn put(driver: &mut Driver, key: Slot, value: String) -> Option<WriteResult> {
-    put_timed(driver, key, value).map(|write| write.result)
-}
-
-/// Writes to the leader, and measures the virtual time until the write returns.
-pub(super) fn put_timed(driver: &mut Driver, key: Slot, value: String) -> Option<TimedWrite> {
-    let cluster = driver.single.cluster.as_ref()?;
-    let write = driver.run(async {
-        let start = Instant::now();
-        let result = write_result(cluster.write(name('k', key), value).await);
-        let milliseconds = start.elapsed().as_millis() as u64;
-        TimedWrite { result, milliseconds }
-    });
-    Some(write)
-}
-
-/// Writes `value` to the first `count` keys, each in a task of its own. A write starts without
-/// waiting for the earlier writes to return.
-pub(super) fn put_overlapping(driver: &mut Driver, count: Slot, value: &str) -> Vec<ObservedWrite> {
-    let Some(cluster) = &driver.single.cluster else {
-        return Vec::new();
-    };
-
-    let mut writes: Vec<Boxed<'static, ObservedWrite>> = Vec::new();
-    for key in 0..count {
-        let write = write_and_observe(Rc::clone(cluster), name('k', key), value.to_owned());
-        writes.push(Box::pin(unless_deadlocked(Box::pin(write))));
-    }
-    driver.runtime.while_waiting(writes, Vec::new())
-}
-
-/// Writes to the leader, and then looks at the key on every node.
-async fn write_and_observe(cluster: Rc<SingleLeaderCluster>, key: String, value: String) -> ObservedWrite {
-    let result = write_result(cluster.write(key.clone(), value).await);
-    let copies = copies_of(&cluster, &key).await;
-    ObservedWrite { result, copies }
-}
-
-/// Writes one key `count` times, and ignores the results.
-pub(super) fn put_often(driver: &mut Driver, key: Slot, count: u16) {
-    let Some(cluster) = &driver.single.cluster else { return };
-    let key = name('k', key);
-    driver.run(async {
-        for _ in 0..count {
-            let _ = cluster.write(key.clone(), "v".into()).await;
-        }
-    });
-}
-
-pub(super) fn get(driver: &mut Driver, key: Slot) -> Option<String> {
-    let cluster = driver.single.cluster.as_ref()?;
-    driver.run(cluster.read_from_leader(&name('k', key)))
-}
-
-pub(super) fn copies(driver: &mut Driver, key: Slot) -> Copies {
-    let Some(cluster) = &driver.single.cluster else {
-        return Copies::new();
-    };
-    driver.run(copies_of(cluster, &name('k', key)))
-}
-
-/// Returns the value of `key` on each node that has the key.
-async fn copies_of(cluster: &SingleLeaderCluster, key: &str) -> Copies {
-    let mut copies = Copies::new();
-    for node in cluster.nodes().await {
-        if let Some(held) = node.data.read().await.get(key) {
-            copies.insert(node.id.clone(), held.value.clone());
+impl SingleLeader {
+    pub(super) fn new(mode: Mode) -> Self {
+        let cluster = SingleLeaderCluster::new(match mode {
+            Mode::Synchronous => ReplicationMode::Synchronous,
+            Mode::Asynchronous => ReplicationMode::Asynchronous,
+            Mode::SemiSynchronous(min_acks) => ReplicationMode::SemiSynchronous { min_acks },
+        });
+        Self {
+            cluster,
+            nodes: Vec::new(),
+            leader: None,
         }
     }
-    copies
-}
 
-/// Returns the largest version of `key` on any node.
-pub(super) fn version(driver: &mut Driver, key: Slot) -> Option<u64> {
-    let cluster = driver.single.cluster.as_ref()?;
-    let key = name('k', key);
-    driver.run(async {
-        let mut largest = None;
-        for node in cluster.nodes().await {
-            largest = largest.max(node.data.read().await.get(&key).map(|held| held.version));
+    pub(super) async fn add_node(&mut self, id: String, replication_lag: u64) {
+        if self.nodes.iter().any(|(known, _)| *known == id) {
+            return;
         }
-        largest
-    })
-}
 
-/// Runs two calls on two threads, and records the changes that they make to the nodes.
-pub(super) fn race(driver: &mut Driver, first: LeaderOp, second: LeaderOp, schedule: Schedule) -> Raced<Outcome> {
-    let cluster = driver.single.cluster.as_deref();
-    let raced = driver
-        .runtime
-        .race(schedule, || perform(cluster, first), || perform(cluster, second));
-
-    for op in [first, second] {
-        match op {
-            LeaderOp::Join(node) => driver.single.nodes.insert(node),
-            LeaderOp::Remove(node) => driver.single.nodes.remove(&node),
-            LeaderOp::Write(_) | LeaderOp::Read | LeaderOp::Elect => continue,
+        let data = Arc::default();
+        self.nodes.push((id.clone(), Arc::clone(&data)));
+        let node = ReplicaNode {
+            id,
+            data,
+            is_leader: false,
+            replication_lag,
         };
+        self.cluster.add_node(node).await;
     }
-    raced
-}
 
-/// Makes one call of a race. Does nothing if there is no cluster.
-async fn perform(cluster: Option<&SingleLeaderCluster>, op: LeaderOp) -> Outcome {
-    let Some(cluster) = cluster else { return Outcome::Done };
-    match op {
-        LeaderOp::Write(value) => return outcome(value, cluster.write(name('k', 0), name('w', value)).await),
-        LeaderOp::Read => return Outcome::Read(cluster.read_from_leader(&name('k', 0)).await),
-        LeaderOp::Elect => drop(cluster.elect_leader().await),
-        LeaderOp::Join(node) => cluster.add_node(&name('n', node), 5).await,
-        LeaderOp::Remove(node) => cluster.remove_node(&name('n', node)).await,
+    pub(super) async fn elect(&mut self) -> Option<String> {
+        self.leader = self.cluster.elect_leader().await;
+        trace::local(self.leader.as_ref()?, "elected");
+        self.leader.clone()
     }
-    Outcome::Done
-}
 
-/// Returns the role and the data of each node.
-pub(super) fn snapshot(driver: &Driver) -> Snapshot {
-    let Some(cluster) = &driver.single.cluster else {
-        return Snapshot::new();
-    };
-    driver.run(async {
-        let mut snapshot = Snapshot::new();
-        for node in cluster.nodes().await {
-            let data = node.data.read().await;
-            let entries = data.iter().map(|(key, held)| format!("{key}={}", held.value));
-            let state = NodeState {
-                role: if node.is_leader { "leader, " } else { "" },
-                entries: entries.collect(),
-            };
-            snapshot.insert(node.id.clone(), state);
+    pub(super) async fn remove_leader(&mut self) {
+        if let Some(leader) = self.leader.take() {
+            self.cluster.remove_node(&leader).await;
+            self.nodes.retain(|(id, _)| *id != leader);
+            trace::crash(leader);
         }
-        snapshot
-    })
+    }
+
+    pub(super) async fn get(&self, key: &str) -> Option<String> {
+        self.cluster.read_from_leader(key).await
+    }
+
+    /// Makes one call of a race, and returns the value that was written.
+    pub(super) async fn perform(&self, call: LeaderCall) -> Option<String> {
+        match call {
+            LeaderCall::Write(value) => self.write("0", value).await.then(|| value.to_string()),
+            LeaderCall::Elect => {
+                self.cluster.elect_leader().await;
+                None
+            }
+        }
+    }
+
+    pub(super) fn put(&self, runtime: &Runtime, key: &str, value: u16, timing: Timing) -> Written {
+        wait_for_next_timestamp();
+        let mut write: Boxed<'_, Written> = Box::pin(self.observe_write(key, value, timing));
+
+        if timing == Timing::TasksStartLate {
+            // Tasks that are spawned outside `block_on` wait in tokio's global queue, which has a
+            // lower priority than the local queue. Worker threads reorder tasks in the same way.
+            let handle = runtime.block_on(async { Handle::current() });
+            let _context = handle.enter();
+            if let Poll::Ready(written) = write.as_mut().poll(&mut Context::from_waker(Waker::noop())) {
+                return written;
+            }
+        }
+        run(runtime, write)
+    }
+
+    pub(super) async fn settled_copies(&self, key: &str) -> Copies {
+        sleep(SETTLING_TIME).await;
+        self.copies(key, &[]).await
+    }
+
+    async fn write(&self, key: &str, value: u16) -> bool {
+        self.cluster.write(key.to_owned(), value.to_string()).await.is_ok()
+    }
+
+    async fn observe_write(&self, key: &str, value: u16, timing: Timing) -> Written {
+        let (mask, ms) = match timing {
+            Timing::SlowFollowers { mask, ms } => (mask, ms),
+            Timing::Normal | Timing::TasksStartLate => (0, 0),
+        };
+        let mut locks = self.lock_followers(mask).await;
+
+        let start = Instant::now();
+        let mut write: Boxed<'_, bool> = Box::pin(self.write(key, value));
+        let mut result = timeout(Duration::from_millis(ms), &mut write).await;
+        if result.is_err() {
+            locks.clear();
+            // A write with too few followers may wait for ever, which counts as a refusal.
+            result = timeout(DEADLOCK_TIMEOUT / 2, &mut write).await;
+        }
+        drop(write);
+
+        Written {
+            is_ok: result == Ok(true),
+            took_ms: start.elapsed().as_millis() as u64,
+            copies: self.copies(key, &locks).await,
+        }
+    }
+
+    async fn lock_followers(&self, mask: u8) -> Vec<HeldLock<'_>> {
+        let followers = self.nodes.iter().filter(|(id, _)| self.leader.as_ref() != Some(id));
+
+        let mut locks = Vec::new();
+        for (bit, (id, data)) in (0..u8::BITS).zip(followers) {
+            if mask & (1 << bit) != 0 {
+                locks.push((id.as_str(), data.read().await));
+            }
+        }
+        locks
+    }
+
+    async fn copies(&self, key: &str, locks: &[HeldLock<'_>]) -> Copies {
+        let mut copies = Copies::new();
+        for (id, data) in &self.nodes {
+            // A second read lock would wait behind the writer that the first lock blocks.
+            let held = match locks.iter().find(|(locked, _)| locked == id) {
+                Some((_, lock)) => lock.get(key).cloned(),
+                None => data.read().await.get(key).cloned(),
+            };
+            if let Some(held) = held {
+                trace::state(id, format_args!("{key}={}", held.value));
+                copies.insert(id.clone(), held.value);
+            }
+        }
+        copies
+    }
 }

@@ -1,199 +1,233 @@
-//! A model of the leaderless cluster. The model follows the submission's refusals.
+//! What a leaderless cluster has promised, and the rules that follow.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::fmt::Debug;
 
-use ex21_protocol::{Response, Script, Slot, Step, WriteResult};
-use judge::{Progress, PropertyRunner, Verdict, Violation};
+use ex21_protocol::QuorumCall::{self, AntiEntropy, Read, SetAvailable, Write};
+use ex21_protocol::{Observed, Quorums, Response, Step, Table};
+use judge::Violation;
 
 use crate::judge::Case;
-use crate::judge::generators::Quorums;
-use crate::judge::ring::Ring;
-use crate::judge::scripts::*;
-use crate::judge::writes::{Rules, Write, Writes};
 
-/// Checks that no accepted write is lost or read stale, and that anti-entropy leaves equal copies.
-pub fn keeps_accepted_writes(case: &Case<'_>) -> Result<(), Violation> {
-    let mut model = None;
-    for (at, step, response) in case.steps() {
-        if matches!(step, Step::ring { .. }) {
-            model = Ring::created_by(step).map(Cluster::new);
+/// The number of successive calls of `anti_entropy` after which the nodes must agree.
+pub const ANTI_ENTROPY_ROUNDS: usize = 4;
+
+/// A rule on one call, given the model before that call. The error says what was expected.
+pub type Rule = fn(&Model, QuorumCall, &Observed) -> Result<(), String>;
+
+/// The state of a cluster, as far as its responses determine that state.
+pub struct Model {
+    quorums: Quorums,
+    available: BTreeSet<usize>,
+    tables: Vec<Table>,
+    /// For each key that has a confirmed write, the values that a read may return.
+    current: BTreeMap<u8, Vec<String>>,
+    /// The keys that have had a sloppy write since all nodes were last available.
+    sloppy_keys: BTreeSet<u8>,
+    /// The number of calls of `anti_entropy` since the last other call.
+    rounds: usize,
+    /// For each value, the index of the step that last wrote that value.
+    write_order: BTreeMap<String, usize>,
+}
+
+fn holds(table: &Table, key: u8, value: &str) -> bool {
+    table.get(&key.to_string()).is_some_and(|(_, held)| held == value)
+}
+
+impl Model {
+    /// Counts the available nodes that hold `value` in `tables`.
+    fn copies(&self, tables: &[Table], key: u8, value: &str) -> usize {
+        let tables = self.available.iter().filter_map(|&node| tables.get(node));
+        tables.filter(|table| holds(table, key, value)).count()
+    }
+
+    /// Returns the entry of `key` with the greatest version on an available node.
+    fn newest(&self, key: &str) -> Option<&(u64, String)> {
+        self.available
+            .iter()
+            .filter_map(|&node| self.tables[node].get(key))
+            .max()
+    }
+
+    fn apply(&mut self, at: usize, call: QuorumCall, observed: &Observed) {
+        if let Write(_, value) = call {
+            self.write_order.insert(value.to_string(), at);
         }
 
-        // A constructor that rejects valid quorums leaves the driver without a cluster.
-        let is_cluster_missing = *response == Response::store(None);
-        model.take_if(|cluster| is_cluster_missing || cluster.ring.is_oversized());
+        match call {
+            Write(key, value) if observed.value.is_some() => self.confirm(key, value.to_string()),
+            Write(key, value) => {
+                // A refused write may have reached some nodes.
+                if let Some(values) = self.current.get_mut(&key) {
+                    values.push(value.to_string());
+                }
+            }
+            SetAvailable(node, true) if node < self.quorums.n => {
+                self.available.insert(node);
+            }
+            SetAvailable(node, _) => {
+                self.available.remove(&node);
+            }
+            Read(_) | AntiEntropy => {}
+        }
 
-        if let Some(cluster) = &mut model {
-            cluster.apply(at, step, response)?;
+        if self.available.len() == self.quorums.n {
+            self.sloppy_keys.clear();
+        }
+        self.rounds = if call == AntiEntropy { self.rounds + 1 } else { 0 };
+        self.tables.clone_from(&observed.settled);
+    }
+
+    fn confirm(&mut self, key: u8, value: String) {
+        if self.available.len() < self.quorums.w {
+            self.sloppy_keys.insert(key);
+        }
+
+        // Sloppy quorums need not overlap. An earlier value that no available node holds is then
+        // concurrent with this write, and either may win.
+        let mut values = self.current.remove(&key).unwrap_or_default();
+        values.retain(|earlier| self.sloppy_keys.contains(&key) && self.copies(&self.tables, key, earlier) == 0);
+        values.push(value);
+        self.current.insert(key, values);
+    }
+}
+
+/// Checks `rule` on each call of a script that starts by creating a cluster.
+pub fn check_history(case: &Case<'_>, rule: Rule) -> Result<(), Violation> {
+    let Some((_, &Step::leaderless { quorums, .. }, Response::leaderless(tables))) = case.steps().next() else {
+        return Ok(());
+    };
+    if tables.is_empty() || tables.len() != quorums.n {
+        return Ok(());
+    }
+    let mut model = Model {
+        quorums,
+        available: (0..quorums.n).collect(),
+        tables: tables.clone(),
+        current: BTreeMap::new(),
+        sloppy_keys: BTreeSet::new(),
+        rounds: 0,
+        write_order: BTreeMap::new(),
+    };
+
+    for (at, step, response) in case.steps() {
+        if let (&Step::perform { call }, Response::perform(observed)) = (step, response) {
+            let violation = |expected| Violation::new(at, expected, format!("{observed:?}"));
+            if observed.settled.len() != quorums.n {
+                return Err(violation(format!("{} nodes", quorums.n)));
+            }
+            rule(&model, call, observed).map_err(violation)?;
+            model.apply(at, call, observed);
         }
     }
     Ok(())
 }
 
-/// Helper: checks that a healthy cluster stores a value and returns it.
-pub fn require_reads(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = [
-        Quorums::TWO_OF_THREE.full_ring(),
-        with_value(store(KEY), "v1"),
-        load(KEY),
-    ];
-    let progress = Progress::new(&script, "the value cannot be read", |response| {
-        matches!(response, Response::load(Some(_)))
-    });
-    property.require_progress(Verdict::Passed, progress)
+/// Checks that a write succeeds on `W` available nodes if there are that many, and fails if there
+/// is no available node.
+pub fn writes_to_a_quorum(model: &Model, call: QuorumCall, observed: &Observed) -> Result<(), String> {
+    let Write(key, value) = call else { return Ok(()) };
+    let Quorums { r, w, .. } = model.quorums;
+    let available = model.available.len();
+
+    if observed.value.is_none() {
+        // A design may need a read quorum to choose the version.
+        let may_refuse = available < r.max(w);
+        return if may_refuse { Ok(()) } else { Err("Ok(())".to_owned()) };
+    }
+    if available == 0 {
+        return Err("an error, because no node is available".to_owned());
+    }
+    if available >= w && model.copies(&observed.at_return, key, &value.to_string()) < w {
+        return Err(format!("the value on {w} available nodes"));
+    }
+    Ok(())
 }
 
-/// The nodes of a cluster, and the writes that they must hold.
-#[derive(Default)]
-struct Cluster {
-    ring: Ring,
-    writes: Writes,
-    /// The keys whose last accepted write is sloppy and may not have been handed over yet.
-    sloppy_keys: BTreeSet<Slot>,
-    /// Whether any write was sloppy.
-    has_hints: bool,
-    /// Whether nothing has changed since the last anti-entropy.
-    is_repaired: bool,
+/// Checks that a read returns the last confirmed write, unless hints may be undelivered.
+pub fn reads_the_last_write(model: &Model, call: QuorumCall, observed: &Observed) -> Result<(), String> {
+    let Read(key) = call else { return Ok(()) };
+    let Some(values) = model.current.get(&key) else {
+        return Ok(());
+    };
+
+    let is_right = match &observed.value {
+        Some(value) => values.contains(value),
+        None => model.available.len() < model.quorums.r,
+    };
+    if !is_right && !model.sloppy_keys.contains(&key) {
+        return Err(format!("one of {values:?}"));
+    }
+    Ok(())
 }
 
-impl Cluster {
-    fn new(ring: Ring) -> Self {
-        Self {
-            ring,
-            ..Self::default()
-        }
+/// Checks that hints and repairs take no key from a node, and restore no older value.
+pub fn keeps_newer_versions(model: &Model, call: QuorumCall, observed: &Observed) -> Result<(), String> {
+    if matches!(call, Write(..)) {
+        return Ok(());
     }
 
-    /// Records the effect of the step at the index `at`, and checks what its response shows.
-    fn apply(&mut self, at: usize, step: &Step, response: &Response) -> Result<(), Violation> {
-        let is_observation = matches!(step, Step::ring_copies { .. } | Step::ring_sizes {});
-        if !is_observation {
-            self.is_repaired = false;
-        }
-        self.ring.apply(step);
-
-        match (step, response) {
-            (Step::store { key, value }, Response::store(Some(WriteResult::Accepted))) => {
-                self.accept(at, *key, value)?;
-            }
-            (Step::store { key, value }, _) => self.writes.push(*key, Write::rejected(value)),
-            (Step::store_keys { count }, Response::store_keys(are_all_accepted)) => {
-                for key in 0..*count {
-                    if *are_all_accepted {
-                        self.accept(at, key, "v")?;
-                    } else {
-                        self.writes.push(key, Write::rejected("v"));
-                    }
-                }
-            }
-            (Step::load { key }, Response::load(read)) => {
-                self.hand_over();
-                self.check_read(at, *key, read.as_ref())?;
-            }
-            (Step::anti_entropy {}, _) => {
-                self.hand_over();
-                self.is_repaired = true;
-            }
-            (Step::ring_copies { key }, Response::ring_copies(copies)) => {
-                let rules = self.rules();
-                self.writes.check_copies(at, *key, copies, rules)?;
-                self.check_repaired(at, copies)?;
-            }
-            (_, Response::ring_sizes(sizes)) => {
-                self.writes.check_sizes(at, sizes, self.rules())?;
-                self.check_repaired(at, sizes)?;
-            }
-            _ => {}
-        }
-        Ok(())
-    }
-
-    /// Returns the requirements that a missing write breaks in the current state.
-    fn rules(&self) -> Rules {
-        if self.has_hints {
-            Rules {
-                on_node: "R18: a node keeps a write until a later one replaces it; an old hint replaces nothing.",
-                copies: "R18: an accepted write is on the available nodes, and on W nodes once all are back.",
-            }
-        } else {
-            Rules {
-                on_node: "R16: a node keeps a write until a later one replaces it, so that reads find it.",
-                copies: "R16: an accepted write is on W nodes, so that reads find it.",
+    for (node, (before, after)) in model.tables.iter().zip(&observed.settled).enumerate() {
+        for (key, (version, value)) in before {
+            let is_replaced = after.get(key).is_none_or(|(new_version, new_value)| {
+                // A design that orders by timestamp may give a later write a lower version.
+                new_version < version && model.write_order.get(new_value) <= model.write_order.get(value)
+            });
+            if is_replaced {
+                return Err(format!("node {node} keeps {value:?}, or gets a newer version"));
             }
         }
     }
+    Ok(())
+}
 
-    /// Records an accepted write, which must be on `W` nodes, or on all available nodes if they are
-    /// fewer. Fails if no node is available.
-    fn accept(&mut self, at: usize, key: Slot, value: &str) -> Result<(), Violation> {
-        let available = self.ring.available().len();
-        if available == 0 {
-            return Err(Violation::new(at, "an error, because no node is available", "Ok(())")
-                .rule("R17: a write is accepted only if a node can store it."));
-        }
+/// Checks that, when the last node returns, `W` nodes have each sloppy write or a successor.
+pub fn delivers_hints(model: &Model, call: QuorumCall, observed: &Observed) -> Result<(), String> {
+    let SetAvailable(returning, true) = call else {
+        return Ok(());
+    };
+    let Quorums { n, w, .. } = model.quorums;
+    let all_are_back = (0..n).all(|node| node == returning || model.available.contains(&node));
 
-        if self.ring.has_write_quorum() {
-            self.sloppy_keys.remove(&key);
-        } else {
-            self.sloppy_keys.insert(key);
-            self.has_hints = true;
-        }
-
-        let write = Write {
-            value: value.to_owned(),
-            is_accepted: true,
-            copies: available.min(self.ring.w),
-            ..Write::default()
-        };
-        self.writes.push(key, write);
-        Ok(())
-    }
-
-    /// Requires `W` copies of every write if all nodes are available. Hints are due earlier, but
-    /// delivering them as late as the next read or repair does no harm.
-    fn hand_over(&mut self) {
-        if self.ring.is_fully_available() {
-            self.sloppy_keys.clear();
-            for write in self.writes.surviving() {
-                write.copies = self.ring.w;
-            }
+    for &key in &model.sloppy_keys {
+        let values = &model.current[&key];
+        let is_current = |table: &&Table| values.iter().any(|value| holds(table, key, value));
+        if all_are_back && observed.settled.iter().filter(is_current).count() < w {
+            return Err(format!("one of {values:?} on {w} nodes"));
         }
     }
+    Ok(())
+}
 
-    /// Checks that a read returns a value only with `R` available nodes, and that the value is the
-    /// last accepted write. After a sloppy write, any result is allowed until the handover.
-    fn check_read(&self, at: usize, key: Slot, read: Option<&String>) -> Result<(), Violation> {
-        let available = self.ring.available();
-        let read_quorum = self.ring.r;
-        if read.is_some() && available.len() < read_quorum {
-            let expected = format!("None, because R is {read_quorum} and only {available:?} are available");
-            return Err(Violation::new(at, expected, format!("{read:?}")).rule("R16: a read needs R available nodes."));
-        }
-
-        // With exactly R nodes, `None` may be a needless refusal rather than a lost write.
-        let may_be_refusal = read.is_none() && available.len() <= read_quorum;
-        if may_be_refusal || self.sloppy_keys.contains(&key) {
-            return Ok(());
-        }
-
-        let rule = "R16: with R nodes available, `read` returns the last accepted write.";
-        let checked = self.writes.check_read(at, key, read);
-        checked.map_err(|violation| violation.rule(rule))
+/// Checks that a read which needs every available node repairs those nodes. `has_key` selects the
+/// nodes with an older version, or else the nodes without the key.
+pub fn repairs(model: &Model, call: QuorumCall, observed: &Observed, has_key: bool) -> Result<(), String> {
+    let Read(key) = call else { return Ok(()) };
+    let Some((_, newest)) = model.newest(&key.to_string()) else {
+        return Ok(());
+    };
+    if model.available.len() != model.quorums.r {
+        return Ok(());
     }
 
-    /// Checks that all available nodes have the same entry in `by_node`, if anti-entropy has just
-    /// run.
-    fn check_repaired<T: PartialEq + Debug>(&self, at: usize, by_node: &BTreeMap<String, T>) -> Result<(), Violation> {
-        let available = self.ring.available();
-        let entries: Vec<Option<&T>> = available.iter().map(|node| by_node.get(node)).collect();
-        let are_equal = entries.iter().all(|entry| *entry == entries[0]);
-
-        if self.is_repaired && !are_equal {
-            let expected = format!("the same result on the available nodes {available:?}");
-            return Err(Violation::new(at, expected, format!("by node: {by_node:?}"))
-                .rule("R20: after `anti_entropy`, all available nodes have the same data."));
+    for &node in &model.available {
+        let is_selected = model.tables[node].contains_key(&key.to_string()) == has_key;
+        if is_selected && !holds(&observed.settled[node], key, newest) {
+            return Err(format!("{newest:?} on node {node}"));
         }
-        Ok(())
     }
+    Ok(())
+}
+
+/// Checks that the available nodes have the same values after enough rounds of anti-entropy.
+pub fn converges(model: &Model, call: QuorumCall, observed: &Observed) -> Result<(), String> {
+    if call != AntiEntropy || model.rounds + 1 < ANTI_ENTROPY_ROUNDS {
+        return Ok(());
+    }
+
+    let values_of = |&node: &usize| Vec::from_iter(observed.settled[node].iter().map(|(key, (_, value))| (key, value)));
+    let distinct: BTreeSet<_> = model.available.iter().map(values_of).collect();
+    if distinct.len() > 1 {
+        return Err("the same data on all available nodes".to_owned());
+    }
+    Ok(())
 }

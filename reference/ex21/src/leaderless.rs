@@ -30,8 +30,10 @@ pub struct QuorumNode {
 #[derive(Debug)]
 pub struct LeaderlessCluster {
     nodes: RwLock<Vec<QuorumNode>>,
-    pub(crate) read_quorum: usize,
-    pub(crate) write_quorum: usize,
+    /// `R`, the number of nodes that must answer a read.
+    pub read_quorum: usize,
+    /// `W`, the number of nodes that must acknowledge a write.
+    pub write_quorum: usize,
     /// The version of the last write. All clients share this counter. Real systems use clocks or
     /// version vectors instead (Dynamo, section 4.4).
     version: AtomicU64,
@@ -42,9 +44,8 @@ impl LeaderlessCluster {
     ///
     /// # Panics
     ///
-    /// Panics if the quorums need not overlap (`r + w <= n`), or if `r` or `w` exceeds `n`.
+    /// Panics if the quorums need not overlap (`r + w <= n`).
     pub fn new(n: usize, r: usize, w: usize) -> Self {
-        assert!(r <= n && w <= n, "invalid quorums r = {r}, w = {w} for {n} nodes");
         assert!(r + w > n, "{r} and {w} of {n} nodes need not have one in common");
         Self {
             nodes: RwLock::default(),
@@ -54,24 +55,9 @@ impl LeaderlessCluster {
         }
     }
 
-    /// Returns `R`, the number of nodes that must answer a read.
-    pub fn read_quorum(&self) -> usize {
-        self.read_quorum
-    }
-
-    /// Returns `W`, the number of nodes that must acknowledge a write.
-    pub fn write_quorum(&self) -> usize {
-        self.write_quorum
-    }
-
-    /// Adds an available node with no data.
-    pub async fn add_node(&self, id: &str) {
-        self.nodes.write().await.push(QuorumNode {
-            id: id.to_owned(),
-            data: Arc::default(),
-            available: true,
-            hints: Arc::default(),
-        });
+    /// Adds a node with the data that it holds.
+    pub async fn add_node(&self, node: QuorumNode) {
+        self.nodes.write().await.push(node);
     }
 
     /// Marks a node as available or not. A recovering node receives the hints stored for it and
@@ -82,11 +68,6 @@ impl LeaderlessCluster {
             node.available = available;
         }
         hints::deliver_hints(&nodes).await;
-    }
-
-    /// Returns the current nodes.
-    pub async fn nodes(&self) -> Vec<QuorumNode> {
-        self.nodes.read().await.clone()
     }
 
     /// Writes to every available node. Fails only if there is none.

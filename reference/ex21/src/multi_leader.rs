@@ -24,7 +24,6 @@ pub struct LeaderNode {
 }
 
 /// Leaders that replicate to each other.
-#[derive(Debug)]
 pub struct MultiLeaderCluster {
     conflict_resolver: ConflictResolver,
     members: RwLock<Members>,
@@ -49,19 +48,10 @@ impl MultiLeaderCluster {
     }
 
     /// Adds a leader, initialized with the state after the last replication.
-    pub async fn add_leader(&self, id: &str, region: &str) {
+    pub async fn add_leader(&self, leader: LeaderNode) {
         let mut members = self.members.write().await;
-        let data = members.agreed.clone();
-        members.leaders.push(LeaderNode {
-            id: id.to_owned(),
-            data: Arc::new(RwLock::new(data)),
-            region: region.to_owned(),
-        });
-    }
-
-    /// Returns the current leaders.
-    pub async fn leaders(&self) -> Vec<LeaderNode> {
-        self.members.read().await.leaders.clone()
+        leader.data.write().await.clone_from(&members.agreed);
+        members.leaders.push(leader);
     }
 
     /// Writes to one leader. The others receive the write on the next call to `replicate`.

@@ -66,18 +66,14 @@ impl SingleLeaderCluster {
         }
     }
 
-    /// Adds a follower with a lag of `replication_lag` milliseconds and sends it the leader's data.
-    /// Does nothing if `id` already exists.
-    pub async fn add_node(&self, id: &str, replication_lag: u64) {
+    /// Adds a follower and sends it the leader's data.
+    pub async fn add_node(&self, node: ReplicaNode) {
         let mut members = self.members.write().await;
-        if members.replicas.contains_key(id) {
-            return;
-        }
-        let replica = Replica::new(id, replication_lag);
+        let replica = Replica::new(node);
         if let Some(leader) = members.leader() {
             replica.catch_up(leader.snapshot().await);
         }
-        members.replicas.insert(id.to_owned(), replica);
+        members.replicas.insert(replica.node.id.clone(), replica);
     }
 
     /// Removes a node. Removing the leader leaves the cluster without one until the next election.
@@ -93,19 +89,6 @@ impl SingleLeaderCluster {
         {
             members.replicas.values_mut().for_each(Replica::reconnect);
         }
-    }
-
-    /// Sets a node's replication lag for future writes, in milliseconds.
-    pub async fn set_lag(&self, id: &str, replication_lag: u64) {
-        if let Some(replica) = self.members.write().await.replicas.get_mut(id) {
-            replica.node.replication_lag = replication_lag;
-        }
-    }
-
-    /// Returns the current nodes.
-    pub async fn nodes(&self) -> Vec<ReplicaNode> {
-        let members = self.members.read().await;
-        members.replicas.values().map(|replica| replica.node.clone()).collect()
     }
 
     /// Elects the node with the newest write and returns its ID, or `None` if the cluster is empty.

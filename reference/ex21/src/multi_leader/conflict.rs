@@ -1,7 +1,6 @@
 //! Resolution of concurrent writes to the same key.
 
 use std::cmp::Ordering;
-use std::fmt;
 
 use chrono::{DateTime, Utc};
 
@@ -35,15 +34,6 @@ pub enum ConflictResolver {
     LastWriteWins,
     /// Combines both values. The function must be commutative and associative.
     Merge(MergeFn),
-}
-
-impl fmt::Debug for ConflictResolver {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            Self::LastWriteWins => "LastWriteWins",
-            Self::Merge(_) => "Merge",
-        })
-    }
 }
 
 impl ConflictResolver {

@@ -31,14 +31,8 @@ pub(super) struct Replica {
 }
 
 impl Replica {
-    /// Creates a follower with no data.
-    pub(super) fn new(id: &str, replication_lag: u64) -> Self {
-        let node = ReplicaNode {
-            id: id.to_owned(),
-            data: Arc::default(),
-            is_leader: false,
-            replication_lag,
-        };
+    /// Opens a stream to `node`.
+    pub(super) fn new(node: ReplicaNode) -> Self {
         let stream = ReplicationStream::open(Arc::clone(&node.data));
         Self { node, stream }
     }

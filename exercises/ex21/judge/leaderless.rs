@@ -1,0 +1,174 @@
+//! The checks of leaderless replication.
+
+use ex21_protocol::QuorumCall::{self, AntiEntropy, Read, SetAvailable, Write};
+use ex21_protocol::steps::{accepts_quorums, leaderless, perform};
+use ex21_protocol::{Quorums, Response, Script, Step};
+use judge::{Progress, PropertyRunner, Verdict, matches_reference, shrink};
+use proptest::{bool::weighted, collection::vec, prelude::*, sample::select};
+
+use crate::judge::Case;
+use crate::judge::leaderless_model::*;
+
+/// Three nodes, of which any two are a quorum.
+pub const MAJORITY: Quorums = Quorums { n: 3, r: 2, w: 2 };
+const MAX_NODES: usize = 5;
+
+/// R9: `new` panics exactly if `r + w <= n`.
+pub fn disjoint_quorums_are_refused(property: &mut PropertyRunner<Script>) -> Verdict {
+    let scripts = all_quorums().into_iter().map(|quorums| vec![accepts_quorums(quorums)]);
+    property.every(shrink::never(scripts), matches_reference)
+}
+
+/// R10: a write reaches `W` available nodes if there are that many, and fails if there is none.
+pub fn quorum_write_reaches_w_nodes(property: &mut PropertyRunner<Script>) -> Verdict {
+    check(property, outages(true), writes_to_a_quorum)
+}
+
+/// R10: a read returns the last write that had a quorum, whichever nodes are available.
+pub fn quorum_read_returns_the_last_quorum_write(property: &mut PropertyRunner<Script>) -> Verdict {
+    check(property, outages(false), reads_the_last_write).and_then(|| require_write(property))
+}
+
+/// R11: once all nodes are back, a sloppy write is on `W` nodes and can be read. Hints and repairs
+/// replace no newer value.
+pub fn outages_lose_no_accepted_write(property: &mut PropertyRunner<Script>) -> Verdict {
+    let verdict = check(property.cases(384), outages(true), |model, call, observed| {
+        delivers_hints(model, call, observed)?;
+        keeps_newer_versions(model, call, observed)?;
+        reads_the_last_write(model, call, observed)
+    });
+    verdict.and_then(|| require_write(property))
+}
+
+/// R12: a read updates the nodes that answered with an older version.
+pub fn read_repair_updates_stale_nodes(property: &mut PropertyRunner<Script>) -> Verdict {
+    check(property, diverged(&[Read(0), Read(1)]), |model, call, observed| {
+        repairs(model, call, observed, true)
+    })
+}
+
+/// R12: a read updates the nodes that answered without the key.
+pub fn read_repair_updates_nodes_without_the_key(property: &mut PropertyRunner<Script>) -> Verdict {
+    check(property, diverged(&[Read(0), Read(1)]), |model, call, observed| {
+        repairs(model, call, observed, false)
+    })
+}
+
+/// R13: anti-entropy gives every available node the newest version of every key.
+pub fn anti_entropy_makes_all_nodes_equal(property: &mut PropertyRunner<Script>) -> Verdict {
+    const ROUNDS: [QuorumCall; ANTI_ENTROPY_ROUNDS] = [AntiEntropy; ANTI_ENTROPY_ROUNDS];
+    let rule: Rule = |model, call, observed| {
+        keeps_newer_versions(model, call, observed)?;
+        converges(model, call, observed)
+    };
+
+    let copies_few_keys = script(MAJORITY, vec![vec![1; 150]], &ROUNDS);
+    check(property.cases(128), diverged(&ROUNDS), rule).and_then(|| {
+        property.every(shrink::never([copies_few_keys]), |case: &Case<'_>| {
+            check_history(case, rule)
+        })
+    })
+}
+
+fn check(
+    property: &mut PropertyRunner<Script>,
+    scripts: impl Strategy<Value = Vec<Step>> + 'static,
+    rule: Rule,
+) -> Verdict {
+    property.forall(scripts, |case: &Case<'_>| check_history(case, rule))
+}
+
+/// Helper: checks that a cluster without outages confirms a write.
+fn require_write(property: &mut PropertyRunner<Script>) -> Verdict {
+    let script = script(MAJORITY, Vec::new(), &[Write(0, 1)]);
+    let confirms = |response: &Response| matches!(response, Response::perform(observed) if observed.value.is_some());
+    property.require_progress(
+        Verdict::Passed,
+        Progress::new(&script, "the write is refused", confirms),
+    )
+}
+
+/// Returns the steps that create a cluster and make `calls`.
+pub fn script(quorums: Quorums, versions: Vec<Vec<u8>>, calls: &[QuorumCall]) -> Vec<Step> {
+    let mut steps = vec![leaderless(quorums, versions)];
+    steps.extend(calls.iter().copied().map(perform));
+    steps
+}
+
+/// Returns all small quorums, whether or not they overlap.
+fn all_quorums() -> Vec<Quorums> {
+    let mut all = Vec::new();
+    for n in 1..=MAX_NODES {
+        for r in 1..=n {
+            all.extend((1..=n).map(|w| Quorums { n, r, w }));
+        }
+    }
+    all
+}
+
+fn any_quorums() -> impl Strategy<Value = Quorums> {
+    let mut valid = all_quorums();
+    valid.retain(|Quorums { n, r, w }| r + w > *n);
+    prop_oneof![1 => Just(MAJORITY), 2 => select(valid)]
+}
+
+/// Returns the calls that change which nodes are available. Failures come first, so that a node
+/// that leaves hands nothing to a node that returns.
+fn change_availability(before: &[bool], after: &[bool]) -> Vec<QuorumCall> {
+    let mut changed: Vec<_> = (0..before.len()).filter(|&node| before[node] != after[node]).collect();
+    changed.sort_by_key(|&node| after[node]);
+    changed
+        .into_iter()
+        .map(|node| SetAvailable(node, after[node]))
+        .collect()
+}
+
+/// Generates periods with different available nodes. In the end, all nodes return and are read.
+fn outages(has_sloppy_writes: bool) -> impl Strategy<Value = Vec<Step>> {
+    let key = || weighted(0.25).prop_map(u8::from);
+    let call = prop_oneof![
+        6 => (key(), 0..10_u16).prop_map(|(key, value)| Write(key, value)),
+        3 => key().prop_map(Read),
+        1 => Just(AntiEntropy),
+    ];
+    let period = (vec(weighted(0.6), MAX_NODES), vec(call, 1..4));
+
+    (any_quorums(), vec(period, 1..6)).prop_map(move |(quorums, mut periods)| {
+        periods.push((vec![true; MAX_NODES], vec![Read(0), Read(1)]));
+
+        let mut history = Vec::new();
+        let mut previous = vec![true; quorums.n];
+        for (mut available, mut calls) in periods {
+            available.truncate(quorums.n);
+            let has_quorum = available.iter().filter(|&&is_up| is_up).count() >= quorums.w;
+            if !has_quorum && !has_sloppy_writes {
+                calls.retain(|call| !matches!(call, Write(..)));
+            }
+
+            history.extend(change_availability(&previous, &available));
+            history.extend(calls);
+            previous = available;
+        }
+
+        // Each value becomes unique, and says nothing about the order of the writes.
+        for (index, call) in (0..).zip(&mut history) {
+            if let Write(_, value) = call {
+                *value = *value * 100 + index;
+            }
+        }
+        script(quorums, Vec::new(), &history)
+    })
+}
+
+/// Generates nodes that start with different versions, some outages, and then `calls`.
+fn diverged(calls: &'static [QuorumCall]) -> impl Strategy<Value = Vec<Step>> {
+    // As strings, these values have another order than their versions.
+    let versions = vec(vec(select(&[0_u8, 2, 9, 10][..]), 2), MAX_NODES);
+
+    (any_quorums(), versions, vec(weighted(0.8), MAX_NODES)).prop_map(move |(quorums, mut versions, available)| {
+        versions.truncate(quorums.n);
+        let mut history = change_availability(&vec![true; quorums.n], &available);
+        history.extend(calls);
+        script(quorums, versions, &history)
+    })
+}

@@ -1,0 +1,156 @@
+//! The checks of single-leader replication.
+
+use std::ops::Range;
+
+use ex21_protocol::Mode::{self, Asynchronous, SemiSynchronous, Synchronous};
+use ex21_protocol::{Response, Script, Step, Timing, steps::*};
+use judge::{Progress, PropertyRunner, Verdict, Violation, ensure, shrink};
+use proptest::collection::{btree_map, vec};
+use proptest::{prelude::*, sample::select};
+
+use crate::judge::Case;
+use crate::judge::single_leader_model::*;
+
+const ALL_MODES: &[Mode] = &[Synchronous, Asynchronous, SemiSynchronous(1), SemiSynchronous(2)];
+const KEYS: Range<u8> = 0..2;
+const IDS: Range<u8> = 0..30;
+
+/// R2: when a synchronous write succeeds, every node has the value.
+pub fn synchronous_write_reaches_every_node(property: &mut PropertyRunner<Script>) -> Verdict {
+    check(property, histories(&[Synchronous], 1), has_enough_copies)
+}
+
+/// R3: when a semi-synchronous write succeeds, the leader and `min_acks` followers have the value.
+pub fn semi_synchronous_write_reaches_min_acks_followers(property: &mut PropertyRunner<Script>) -> Verdict {
+    let modes = &[SemiSynchronous(1), SemiSynchronous(2), SemiSynchronous(3)];
+    check(property, histories(modes, 1), has_enough_copies)
+}
+
+/// R3: a write that needs one follower of three does not wait for each of the three.
+pub fn semi_synchronous_write_does_not_wait_for_all(property: &mut PropertyRunner<Script>) -> Verdict {
+    check_some_write_is_prompt(property, SemiSynchronous(1), &[0b001, 0b010, 0b100].repeat(8))
+}
+
+/// R4: an asynchronous write succeeds while no follower can be written to.
+pub fn asynchronous_writes_do_not_wait(property: &mut PropertyRunner<Script>) -> Verdict {
+    check_some_write_is_prompt(property, Asynchronous, &[0b111])
+}
+
+/// R5: in every mode, each follower ends up with the last confirmed write.
+pub fn followers_catch_up(property: &mut PropertyRunner<Script>) -> Verdict {
+    let mut queue_overflows = cluster(Asynchronous, [(0, 1), (1, 1)]);
+    queue_overflows.extend((0..1100).map(|value| put(0, value, Timing::Normal)));
+    queue_overflows.push(settled_copies(0));
+
+    check(property, histories(ALL_MODES, 1), converges)
+        .and_then(|| property.burst(&queue_overflows, |case: &Case<'_>| check_history(case, converges)))
+}
+
+/// R6: `read_from_leader` returns the last confirmed write, also after another election.
+pub fn read_from_leader_returns_the_last_write(property: &mut PropertyRunner<Script>) -> Verdict {
+    check(property, histories(ALL_MODES, 4), reads_the_last_write)
+}
+
+/// R15: a write reaches a follower only after that follower's lag.
+pub fn followers_receive_writes_only_after_their_lag(property: &mut PropertyRunner<Script>) -> Verdict {
+    let scripts = any_cluster(ALL_MODES, 3).prop_map(|start| [start, vec![put(0, 1, Timing::Normal)]].concat());
+    check(property, scripts, respects_lags)
+}
+
+/// R16: the successor of a removed leader has the confirmed writes, and accepts new writes.
+pub fn failovers_lose_no_confirmed_write(property: &mut PropertyRunner<Script>) -> Verdict {
+    let writes = || {
+        vec(
+            (KEYS, any::<u16>()).prop_map(|(key, value)| put(key, value, Timing::Normal)),
+            1..5,
+        )
+    };
+    let start = any_cluster(&[Synchronous, SemiSynchronous(1)], 3);
+    let scripts = (start, writes(), writes()).prop_map(|(start, before, after)| {
+        let failover = vec![remove_leader(), elect(), get(0), get(1)];
+        [start, before, failover, after, vec![get(0), get(1)]].concat()
+    });
+
+    check(property, scripts, |model, step, response| {
+        has_enough_copies(model, step, response)?;
+        reads_the_last_write(model, step, response)
+    })
+}
+
+/// Checks `rule` on `scripts`, and that a cluster with a leader confirms a write.
+fn check(
+    property: &mut PropertyRunner<Script>,
+    scripts: impl Strategy<Value = Vec<Step>> + 'static,
+    rule: Rule,
+) -> Verdict {
+    let verdict = property.forall(scripts, |case: &Case<'_>| check_history(case, rule));
+
+    let mut script = cluster(Synchronous, [(0, 0), (1, 0)]);
+    script.push(put(0, 1, Timing::Normal));
+    let elects = |response: &Response| matches!(response, Response::elect(Some(_)));
+    let confirms = |response: &Response| matches!(response, Response::put(written) if written.is_ok);
+
+    let verdict = property.require_progress(verdict, Progress::new(&script, "nobody is elected", elects));
+    property.require_progress(verdict, Progress::new(&script, "the write is refused", confirms))
+}
+
+/// Writes once for each of the `masks` of slow followers. At least one write must not wait, because
+/// a design may choose in advance which followers to wait for.
+fn check_some_write_is_prompt(property: &mut PropertyRunner<Script>, mode: Mode, masks: &[u8]) -> Verdict {
+    const SLOW_MS: u64 = 1000;
+
+    let mut script = cluster(mode, (0..4).map(|id| (id, 0)));
+    for (value, &mask) in (0..).zip(masks) {
+        script.extend([
+            settled_copies(0),
+            put(0, value, Timing::SlowFollowers { mask, ms: SLOW_MS }),
+        ]);
+    }
+    let last = script.len() - 1;
+
+    let is_prompt = |response: &Response| match response {
+        Response::put(written) => written.is_ok && !written.copies.is_empty() && written.took_ms < SLOW_MS,
+        _ => false,
+    };
+    property.every(shrink::never([script]), |case: &Case<'_>| {
+        ensure!(
+            case.steps().any(|(_, _, response)| is_prompt(response)),
+            Violation::new(last, "a write that is stored and confirmed without waiting", "none")
+        );
+        Ok(())
+    })
+}
+
+/// Returns the steps that create a cluster with these IDs and lags, and elect a leader.
+pub fn cluster(mode: Mode, nodes: impl IntoIterator<Item = (u8, u64)>) -> Vec<Step> {
+    let mut steps = vec![single_leader(mode)];
+    steps.extend(nodes.into_iter().map(|(id, lag)| add_node(id, lag)));
+    steps.push(elect());
+    steps
+}
+
+fn any_lag() -> impl Strategy<Value = u64> {
+    prop_oneof![Just(0), 1..50_u64]
+}
+
+fn any_cluster(modes: &'static [Mode], min_nodes: usize) -> impl Strategy<Value = Vec<Step>> {
+    (select(modes), btree_map(IDS, any_lag(), min_nodes..=5)).prop_map(|(mode, nodes)| cluster(mode, nodes))
+}
+
+/// Generates histories in which new nodes and elections each have the weight `change_weight`.
+fn histories(modes: &'static [Mode], change_weight: u32) -> impl Strategy<Value = Vec<Step>> {
+    let slow = (any::<u8>(), 1..120_000_u64).prop_map(|(mask, ms)| Timing::SlowFollowers { mask, ms });
+    let timing = prop_oneof![Just(Timing::Normal), Just(Timing::TasksStartLate), slow];
+    let step = prop_oneof![
+        10 => (KEYS, any::<u16>(), timing).prop_map(|(key, value, timing)| put(key, value, timing)),
+        3 => KEYS.prop_map(get),
+        1 => KEYS.prop_map(settled_copies),
+        change_weight => (IDS, any_lag()).prop_map(|(id, lag)| add_node(id, lag)),
+        change_weight => Just(elect()),
+    ];
+
+    (any_cluster(modes, 1), vec(step, 1..12)).prop_map(|(start, steps)| {
+        let ending = vec![get(0), settled_copies(0), settled_copies(1), get(1)];
+        [start, steps, ending].concat()
+    })
+}
