@@ -2,12 +2,6 @@
 //!
 //! This file is not a module. The grader adds each item to a submission that lacks it.
 
-impl SagaEventStore {
-    pub fn new() -> Self {
-        Self { events: Vec::new() }
-    }
-
-    pub fn events(&self) -> &[crate::SagaEvent] {
-        &self.events
-    }
+pub struct SagaEventStore {
+    pub events: Vec<SagaEvent>,
 }

@@ -1,80 +1,66 @@
-//! Workloads that count the cost of a two-phase commit among participants that reply at once.
+//! The workload that counts the requests of a two-phase commit.
 
-use ex25::{ParticipantHandle, ParticipantRequest, ParticipantVote, Transaction, TwoPhaseCoordinator};
+use ex25::{Participant, ParticipantHandle, ParticipantVote, Reply, Transaction, TwoPhaseCoordinator};
 use runner::Work;
 use runner::aio::{Flavor, Runtime};
+use std::sync::Arc;
 use std::sync::mpsc::{Sender, channel};
 use std::time::Duration;
-use tokio::sync::mpsc::UnboundedReceiver;
-use tokio::time::{Instant, sleep};
 
-runner::workloads! { requests, duration }
+runner::workloads! { requests }
 
 const TIMEOUT: Duration = Duration::from_secs(10);
 
 struct Transfer;
 
-impl Transaction for Transfer {
-    fn id(&self) -> String {
-        "transfer".to_owned()
+impl Transaction for Transfer {}
+
+/// A participant that agrees at once, and reports each request.
+struct Counter(Sender<()>);
+
+impl Counter {
+    fn answer<T: Send + 'static>(&self, answer: T) -> Reply<T> {
+        let _ = self.0.send(());
+        Box::pin(async { Ok(answer) })
     }
 }
 
-/// The cost of one commit.
-struct Cost {
-    requests: u64,
-    virtual_ms: u64,
-}
+impl Participant for Counter {
+    fn prepare(&self, _: &dyn Transaction) -> Reply<ParticipantVote> {
+        self.answer(ParticipantVote::VoteCommit)
+    }
 
-/// Runs a participant that votes to commit and acknowledges at once. Reports each request to
-/// `counter`.
-async fn agree_to_everything(mut requests: UnboundedReceiver<ParticipantRequest>, counter: Sender<()>) {
-    while let Some(request) = requests.recv().await {
-        let _ = counter.send(());
-        match request {
-            ParticipantRequest::Prepare { reply, .. } => drop(reply.send(ParticipantVote::VoteCommit)),
-            ParticipantRequest::Commit { reply, .. } => drop(reply.send(())),
-            _ => {}
-        }
+    fn can_commit(&self, _: &dyn Transaction) -> Reply<ParticipantVote> {
+        self.answer(ParticipantVote::VoteCommit)
+    }
+
+    fn pre_commit(&self) -> Reply<()> {
+        self.answer(())
+    }
+
+    fn commit(&self) -> Reply<()> {
+        self.answer(())
+    }
+
+    fn abort(&self) -> Reply<()> {
+        self.answer(())
     }
 }
 
-/// Commits one transaction among `size` participants, and returns its cost.
-fn commit(size: usize) -> Cost {
-    Runtime::new(Flavor::Paused).block_on(async {
-        let (counter, counted) = channel();
-        let mut handles = Vec::new();
-        for index in 0..size {
-            let (handle, requests) = ParticipantHandle::new(&format!("p{index}"));
-            handles.push(handle);
-            runner::task::spawn(agree_to_everything(requests, counter.clone()));
-        }
-
-        let mut coordinator = TwoPhaseCoordinator::new(handles, TIMEOUT);
-        let start = Instant::now();
-        let result = coordinator.execute(Transfer).await;
-        let duration = start.elapsed();
-
-        // Requests may arrive after `execute` has returned.
-        sleep(TIMEOUT).await;
-        let requests = counted.try_iter().count();
-        let is_committed_everywhere = result.is_ok() && requests >= 2 * size;
-        assert!(
-            is_committed_everywhere,
-            "the transaction must commit at every participant"
-        );
-
-        Cost {
-            requests: requests as u64,
-            virtual_ms: duration.as_millis() as u64,
-        }
-    })
-}
-
+/// Commits one transaction among `size` participants, and returns the number of requests.
 fn requests(size: usize) -> Work {
-    runner::work(move || commit(size).requests)
-}
+    runner::work(move || {
+        Runtime::new(Flavor::Paused).block_on(async {
+            let (sender, requests) = channel();
+            let handles = (0..size).map(|_| Arc::new(Counter(sender.clone())) as ParticipantHandle);
+            let mut coordinator = TwoPhaseCoordinator::new(handles.collect(), TIMEOUT);
+            let _ = coordinator.execute(Transfer).await;
 
-fn duration(size: usize) -> Work {
-    runner::work(move || commit(size).virtual_ms)
+            // Requests may arrive after `execute` has returned.
+            tokio::time::sleep(TIMEOUT).await;
+            let count = requests.try_iter().count();
+            assert!(count >= 2 * size, "every participant must vote and commit");
+            count as u64
+        })
+    })
 }

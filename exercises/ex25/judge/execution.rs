@@ -1,233 +1,162 @@
-//! One executed transaction, and the properties that two-phase and three-phase commit share.
+//! The rules of atomic commitment, on the messages of one transaction.
 
-use std::fmt::Display;
-
-use ex25_protocol::Behavior::{self, *};
-use ex25_protocol::{CommitError, Message, Received, Run};
+use ex25_protocol::Request::{Abort, Commit, PreCommit};
+use ex25_protocol::{Ack, Behavior, Message, Request, Response, Step, Vote};
 use judge::Violation;
 
-use crate::judge::behaviors::{agrees_in_time, may_await_the_decision};
+use crate::judge::Case;
+use crate::judge::scenarios::{MAX_GROUP, MIN_TIMEOUT_MS, PROMPT_MS};
 
-/// The tolerance of a duration: a timer may be off by one millisecond at each end.
-pub const TOLERANCE_MS: u64 = 2;
+/// A rule. The error says what was expected.
+pub type Rule = fn(&Execution<'_>) -> Result<(), String>;
 
-/// One transaction of a scenario, with its observed effects.
+/// One transaction and its messages.
 pub struct Execution<'a> {
-    /// The index of the step in its script.
-    pub at: usize,
-    /// The transaction's ID.
-    pub txn: String,
-    /// The coordinator's timeout in milliseconds.
-    pub timeout: u64,
-    /// The behaviour of each participant.
-    pub behaviors: &'a [Behavior],
-    pub run: &'a Run,
+    timeout_ms: u64,
+    behaviors: &'a [Behavior],
+    messages: &'a [Message],
 }
 
 impl Execution<'_> {
-    /// Returns a violation that names this transaction.
-    pub fn violation(&self, expected: impl Display, actual: impl Display) -> Violation {
-        Violation::new(self.at, format!("in {:?}, {expected}", self.txn), actual)
+    /// Returns the messages before the first `request`, or `None` if that request is never sent.
+    fn before(&self, request: Request) -> Option<&[Message]> {
+        let is_request = |message: &Message| matches!(message, Message::To(_, sent) if *sent == request);
+        let position = self.messages.iter().position(is_request)?;
+        Some(&self.messages[..position])
     }
 
-    /// Returns the index of the first participant that does not vote to commit in time.
-    pub fn first_refuser(&self) -> Option<usize> {
-        let refuses = |behavior: &Behavior| !agrees_in_time(*behavior, self.timeout);
-        self.behaviors.iter().position(refuses)
+    fn sends(&self, request: Request) -> bool {
+        self.before(request).is_some()
     }
 
-    /// Returns whether all participants vote to commit in time.
-    pub fn is_unanimous(&self) -> bool {
-        self.first_refuser().is_none()
+    fn sends_to(&self, participant: usize, request: Request) -> bool {
+        self.messages.contains(&Message::To(participant, request))
     }
 
-    /// Returns the first request of the kind `message` that any participant received.
-    pub fn first_request(&self, message: Message) -> Option<&Received> {
-        self.run.received.iter().find(|request| request.message == message)
+    /// Returns whether nothing goes wrong before the decision, so that no design may abort.
+    fn must_commit(&self) -> bool {
+        let agrees = |behavior: &Behavior| {
+            let fails_pre_commit = behavior.pre_commit != Ack::Prompt && self.sends(PreCommit);
+            behavior.vote == Vote::Yes && behavior.after_ms <= PROMPT_MS && !fails_pre_commit
+        };
+        self.behaviors.len() <= MAX_GROUP && self.behaviors.iter().all(agrees)
     }
+}
 
-    /// Returns the first request that rules out an abort: a `PreCommit`, or else a `Commit`.
-    pub fn point_of_no_return(&self) -> Option<&Received> {
-        self.first_request(Message::PreCommit)
-            .or(self.first_request(Message::Commit))
-    }
-
-    /// Returns the messages that each participant received, in order.
-    pub fn inboxes(&self) -> Vec<Vec<Message>> {
-        let mut inboxes = vec![Vec::new(); self.behaviors.len()];
-        for request in &self.run.received {
-            inboxes[request.by].push(request.message);
-        }
-        inboxes
-    }
-
-    /// Checks that some participant is contacted, unless a participant is gone from the start.
-    pub fn check_contacted(&self) -> Result<(), Violation> {
-        if self.run.received.is_empty() && !self.behaviors.contains(&Gone) {
-            let violation = self.violation("a request to vote", "no participant receives anything");
-            return Err(violation.rule("`execute` asks the participants to vote, with the transaction's ID."));
-        }
-        Ok(())
-    }
-
-    /// Checks that the requests do not contain both decisions.
-    pub fn check_agreement(&self) -> Result<(), Violation> {
-        if let Some(commit) = self.first_request(Message::Commit)
-            && let Some(abort) = self.first_request(Message::Abort)
-        {
-            return Err(self.violation("only Commit or only Abort", format!("{commit:?}, and {abort:?}")));
-        }
-        Ok(())
-    }
-
-    /// Checks that the result is `Ok` exactly if all vote to commit in time.
-    pub fn check_result(&self) -> Result<(), Violation> {
-        match (self.first_refuser(), self.run.result) {
-            (None, Err(error)) => {
-                let expected = "Ok(()), because all vote to commit in time";
-                Err(self.violation(expected, format!("Err({error:?})")))
-            }
-            (Some(refuser), Ok(())) => {
-                let expected = format!("an error, because p{refuser} does not vote to commit in time");
-                Err(self.violation(expected, "Ok(())"))
-            }
-            _ => Ok(()),
-        }
-    }
-
-    /// Checks the result, and that an error is explained by the behaviour of some participant.
-    pub fn check_cause(&self) -> Result<(), Violation> {
-        self.check_result()?;
-        let Err(actual) = self.run.result else {
-            return Ok(());
+/// Checks `rule` on each transaction of a script.
+pub fn check_executions(case: &Case<'_>, rule: Rule) -> Result<(), Violation> {
+    for (at, step, response) in case.steps() {
+        let (scenario, runs) = match (step, response) {
+            (Step::two_phases { scenario }, Response::two_phases(runs))
+            | (Step::three_phases { scenario }, Response::three_phases(runs))
+            | (Step::recover { scenario, .. }, Response::recover(runs)) => (scenario, runs),
+            _ => continue,
         };
 
-        let mut allowed = Vec::new();
-        for error in [
-            CommitError::Aborted,
-            CommitError::Timeout,
-            CommitError::ParticipantFailed,
-        ] {
-            if self.behaviors.iter().any(|behavior| self.can_cause(*behavior, error)) {
-                allowed.push(error);
+        for (index, (behaviors, messages)) in scenario.transactions.iter().zip(runs).enumerate() {
+            // Shrinking can make a scenario invalid.
+            let timeout_ms = scenario.timeout_ms;
+            if timeout_ms < MIN_TIMEOUT_MS || behaviors.len() != scenario.transactions[0].len() {
+                break;
+            }
+
+            let execution = Execution {
+                timeout_ms,
+                behaviors,
+                messages,
+            };
+            if let Err(expected) = rule(&execution) {
+                let expected = format!("in transaction {index}, {expected}");
+                return Err(Violation::new(at, expected, format!("{messages:?}")));
             }
         }
-        if allowed.contains(&actual) {
-            return Ok(());
-        }
+    }
+    Ok(())
+}
 
-        let alternatives: Vec<String> = allowed.iter().map(|error| format!("Err({error:?})")).collect();
-        Err(self.violation(alternatives.join(" or "), format!("Err({actual:?})")))
+/// Checks that there is only one decision, and that all have voted for a commit beforehand.
+pub fn commit_is_unanimous(txn: &Execution<'_>) -> Result<(), String> {
+    if txn.sends(Commit) && txn.sends(Abort) {
+        return Err("either Commit or Abort, but not both".to_owned());
     }
 
-    /// Returns whether a participant with this `behavior` justifies `error`.
-    fn can_cause(&self, behavior: Behavior, error: CommitError) -> bool {
-        match behavior {
-            // The statement does not name the error for this vote.
-            VotesTimeout => error != CommitError::ParticipantFailed,
-            NoAfterMs(delay) if delay > self.timeout => error == CommitError::Timeout,
-            No | NoAfterMs(_) => error == CommitError::Aborted,
-            DropsReply | Gone | YesThenGone => error == CommitError::ParticipantFailed,
-            _ => !agrees_in_time(behavior, self.timeout) && error == CommitError::Timeout,
-        }
-    }
-
-    /// Checks that each request has the transaction's ID.
-    pub fn check_ids(&self) -> Result<(), Violation> {
-        for request in &self.run.received {
-            if request.txn != self.txn {
-                let violation = Violation::new(self.at, "the ID of an executed transaction", format!("{request:?}"));
-                return Err(violation.rule("Requests carry the transaction's ID unchanged."));
+    for request in [PreCommit, Commit] {
+        let Some(earlier) = txn.before(request) else { continue };
+        for (index, behavior) in txn.behaviors.iter().enumerate() {
+            let has_agreed = behavior.vote == Vote::Yes && earlier.contains(&Message::From(index, Request::Vote));
+            if !has_agreed {
+                return Err(format!("no {request:?}, because p{index} has not voted to commit"));
             }
         }
-        Ok(())
+    }
+    Ok(())
+}
+
+/// Checks that, without a commit, no participant that was asked and agrees is left waiting.
+pub fn abort_reaches_all(txn: &Execution<'_>) -> Result<(), String> {
+    if txn.sends(Commit) {
+        return Ok(());
     }
 
-    /// Checks the ID of each request, and that `PreCommit` and `Commit` are sent only if all vote
-    /// to commit in time.
-    pub fn check_validity(&self) -> Result<(), Violation> {
-        self.check_ids()?;
-
-        if let Some(refuser) = self.first_refuser()
-            && let Some(request) = self.point_of_no_return()
-        {
-            let message = request.message;
-            let expected = format!("no {message:?}, because p{refuser} does not vote to commit in time");
-            return Err(self.violation(expected, format!("{request:?}")));
-        }
-        Ok(())
-    }
-
-    /// Checks that `Abort` reaches each participant that was contacted and may have promised.
-    pub fn check_abort_reaches_all(&self) -> Result<(), Violation> {
-        for (participant, inbox) in self.inboxes().iter().enumerate() {
-            let may_wait = !inbox.is_empty() && may_await_the_decision(self.behaviors[participant]);
-            if may_wait && !inbox.contains(&Message::Abort) {
-                let expected = format!("p{participant} receives Abort");
-                return Err(self.violation(expected, format!("p{participant} receives only {inbox:?}")));
-            }
-        }
-        Ok(())
-    }
-
-    /// Checks that each of the `messages` reaches each participant that stays after its vote.
-    pub fn check_all_receive(&self, messages: &[Message]) -> Result<(), Violation> {
-        for (participant, inbox) in self.inboxes().iter().enumerate() {
-            let stays = self.behaviors[participant] != YesThenGone;
-            let has_all = messages.iter().all(|message| inbox.contains(message));
-            if stays && !has_all {
-                let expected = format!("p{participant} receives {messages:?}");
-                return Err(self.violation(expected, format!("p{participant} receives {inbox:?}")));
-            }
-        }
-        Ok(())
-    }
-
-    /// Checks that the votes determine the result and the decision, and that the decision reaches
-    /// every participant that needs it.
-    pub fn check_outcome(&self) -> Result<(), Violation> {
-        self.check_validity()?;
-        self.check_agreement()?;
-        self.check_result()?;
-
-        if self.is_unanimous() {
-            self.check_all_receive(&[Message::Commit])
-        } else {
-            self.check_abort_reaches_all()
+    for (index, behavior) in txn.behaviors.iter().enumerate() {
+        let is_prepared = behavior.vote == Vote::Yes && txn.sends_to(index, Request::Vote);
+        if is_prepared && !txn.sends_to(index, Abort) {
+            return Err(format!("a decision for p{index}, which votes to commit"));
         }
     }
+    Ok(())
+}
 
-    /// Checks that no phase lasts longer than the timeout.
-    pub fn check_durations(&self) -> Result<(), Violation> {
-        let mut start = 0;
-        for (phase, end) in (1..).zip(self.ends_of_phases()) {
-            let deadline = start + self.timeout;
-            if end > deadline + TOLERANCE_MS {
-                let expected = format!("phase {phase} ends by {deadline} ms");
-                return Err(self.violation(expected, format!("it ends at {end} ms")));
-            }
-            start = end;
-        }
-        Ok(())
+/// Checks that a commit, whether it has begun or is due, is sent to every participant.
+pub fn commit_reaches_all(txn: &Execution<'_>) -> Result<(), String> {
+    if txn.must_commit() {
+        return all_receive_commit(txn);
     }
+    begun_commit_reaches_all(txn)
+}
 
-    /// Returns the time at which each phase ends, in milliseconds. A phase ends with the first
-    /// request of the next phase, and the last phase ends when `execute` returns.
-    fn ends_of_phases(&self) -> Vec<u64> {
-        let mut ends = Vec::new();
-        for message in [Message::PreCommit, Message::Commit, Message::Abort] {
-            if let Some(request) = self.first_request(message) {
-                ends.push(request.at_ms);
-            }
-        }
-
-        // After an early `Abort` to some participants, the voting phase may still run to its end.
-        let aborts_early = !self.is_unanimous() && ends.iter().all(|end| *end <= self.timeout);
-        if aborts_early {
-            ends = vec![self.timeout];
-        }
-
-        ends.push(self.run.took_ms);
-        ends
+/// Checks that a commit is sent to all participants or to none.
+pub fn begun_commit_reaches_all(txn: &Execution<'_>) -> Result<(), String> {
+    if txn.sends(Commit) {
+        return all_receive_commit(txn);
     }
+    Ok(())
+}
+
+fn all_receive_commit(txn: &Execution<'_>) -> Result<(), String> {
+    match (0..txn.behaviors.len()).find(|&index| !txn.sends_to(index, Commit)) {
+        Some(index) => Err(format!("Commit for p{index}")),
+        None => Ok(()),
+    }
+}
+
+/// Checks that `PreCommit` is sent to all before any `Commit`, and is acknowledged if nothing fails.
+pub fn pre_commit_comes_first(txn: &Execution<'_>) -> Result<(), String> {
+    let Some(earlier) = txn.before(Commit) else {
+        return Ok(());
+    };
+
+    for index in 0..txn.behaviors.len() {
+        if !earlier.contains(&Message::To(index, PreCommit)) {
+            return Err(format!("PreCommit for p{index} before any Commit"));
+        }
+        if txn.must_commit() && !earlier.contains(&Message::From(index, PreCommit)) {
+            return Err(format!("no Commit before p{index} has acknowledged PreCommit"));
+        }
+    }
+    Ok(())
+}
+
+/// Checks that a single participant's vote counts if clearly in time, and not if clearly late.
+pub fn respects_the_timeout(txn: &Execution<'_>) -> Result<(), String> {
+    let [behavior] = txn.behaviors else { return Ok(()) };
+    let percent_of_timeout = 100 * behavior.after_ms / txn.timeout_ms;
+
+    if percent_of_timeout <= 80 {
+        return all_receive_commit(txn);
+    }
+    if percent_of_timeout >= 120 && txn.sends(Commit) {
+        return Err("no Commit, because the vote misses the timeout".to_owned());
+    }
+    Ok(())
 }

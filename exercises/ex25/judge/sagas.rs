@@ -1,194 +1,89 @@
-//! The execution of sagas: actions, compensations and errors.
+//! The checks of sagas. A call that fails may be retried.
 
-use std::collections::BTreeSet;
+use ex25_protocol::{Call, PlannedStep, Response, Script, Step, steps::saga};
+use judge::{PropertyRunner, Verdict, Violation};
+use proptest::{bool::weighted, collection::vec, prelude::*};
 
-use ex25_protocol::{Call, Error, FIRST_ORDINARY, Outcome, PlannedStep, Response, Script, Step, UNNAMED, steps::saga};
-use judge::{BURST, Case, PropertyRunner, Verdict, Violation};
-use proptest::prelude::*;
+use crate::judge::Case;
 
-use crate::judge::check_steps;
-use crate::judge::saga_model::*;
-use crate::judge::saga_plans::*;
+/// A rule on a plan, its calls, and whether its result is `Ok`. The error says what was expected.
+type Rule = fn(&[PlannedStep], &[Call], bool) -> Result<(), String>;
 
-/// A property of a saga's calls and result.
-type Rule = fn(&SagaRun<'_>) -> Result<(), Violation>;
-
-/// Checks `rule` on each saga of a script.
-fn check_sagas(case: &Case<'_, Script>, rule: impl Fn(&SagaRun<'_>) -> Result<(), Violation>) -> Result<(), Violation> {
-    for (at, step, response) in case.steps() {
-        if let (Step::saga { plan }, Response::saga((calls, result))) = (step, response) {
-            rule(&SagaRun {
-                at,
-                plan,
-                calls,
-                result,
-            })?;
+/// R7: actions run in order up to the first failure, and the result is `Ok` only if none fails.
+pub fn saga_runs_actions_until_one_fails(property: &mut PropertyRunner<Script>) -> Verdict {
+    check_sagas(property, |plan, calls, is_ok| {
+        let failed = plan.iter().position(|step| step.action_fails);
+        if is_ok != failed.is_none() {
+            return Err(format!("`is_ok()` is {}", failed.is_none()));
         }
-    }
-    Ok(())
-}
 
-/// Checks `rule` on the sagas of the `plans`, whose steps have distinct names. Skips a saga in
-/// which shrinking has repeated a name, because repeated names have a check of their own.
-fn check_plans(property: &mut PropertyRunner<Script>, plans: Vec<Plan>, rule: Rule) -> Verdict {
-    let obeys_or_repeats = |run: &SagaRun<'_>| {
-        if has_repeated_names(run.plan) {
-            Ok(())
-        } else {
-            rule(run)
+        let count = failed.map_or(plan.len(), |failed| failed + 1);
+        let expected: Vec<_> = (0..count).map(Call::Action).collect();
+        let actions = calls.iter().filter(|call| matches!(call, Call::Action(_)));
+        if !calls.starts_with(&expected) || actions.count() != count {
+            return Err(format!("the actions {expected:?}"));
         }
-    };
-    check_steps(property, plans.into_iter().map(saga), |case| {
-        check_sagas(case, obeys_or_repeats)
+        Ok(())
     })
 }
 
-fn has_repeated_names(plan: &[PlannedStep]) -> bool {
-    let names: BTreeSet<_> = plan.iter().map(|planned| planned.step).collect();
-    names.len() < plan.len()
-}
-
-/// R12: actions run in the order in which the steps were added, up to the first that fails.
-pub fn saga_runs_actions_in_order_until_one_fails(property: &mut PropertyRunner<Script>) -> Verdict {
-    check_plans(property, all_plans(), |run| run.check_calls(is_action))
-}
-
-/// R13: when an action fails, exactly the completed steps are compensated, in reverse order.
+/// R8: after a failure, exactly the completed steps are compensated, in reverse order.
 pub fn saga_compensates_completed_steps_in_reverse(property: &mut PropertyRunner<Script>) -> Verdict {
-    check_plans(property, plans_with_working_compensations(), |run| {
-        run.check_calls(is_compensation)
+    check_sagas(property, |plan, calls, _| {
+        let to_undo = plan.iter().position(|step| step.action_fails).unwrap_or(0);
+        let expected: Vec<_> = (0..to_undo).rev().map(Call::Compensation).collect();
+        let mut actual = calls.to_vec();
+        actual.retain(|call| matches!(call, Call::Compensation(_)));
+
+        let stops_at_a_failure = expected.starts_with(&actual) && actual.last().is_some_and(|&call| fails(plan, call));
+        if actual != expected && !stops_at_a_failure {
+            return Err(format!("the compensations {expected:?}"));
+        }
+        Ok(())
     })
 }
 
-/// R14: every completed step is compensated once, in reverse order, even if compensations fail.
-pub fn saga_continues_after_a_failed_compensation(property: &mut PropertyRunner<Script>) -> Verdict {
-    check_plans(property, all_plans(), |run| run.check_calls(is_compensation))
-}
-
-/// R13, R14: the failed action's error is returned unchanged, or as the `cause` of
-/// `CompensationFailed` if a compensation fails.
-pub fn saga_returns_the_failed_action_error(property: &mut PropertyRunner<Script>) -> Verdict {
-    check_plans(property, all_plans(), returns_the_right_cause)
-}
-
-/// Checks the result, except for the list of failed compensations.
-fn returns_the_right_cause(run: &SagaRun<'_>) -> Result<(), Violation> {
-    let has_failed_compensation = !failed_compensations(run.plan).is_empty();
-
-    if has_failed_compensation
-        && let Err(Error::CompensationFailed { cause: expected, .. }) = expected_result(run.plan)
-        && let Err(Error::CompensationFailed { cause: actual, .. }) = run.result
-        && expected == *actual
-    {
-        return Ok(());
-    }
-    run.check_result()
-}
-
-/// R14: `CompensationFailed` names the steps whose compensation failed, in the order attempted.
-pub fn saga_error_lists_the_failed_compensations(property: &mut PropertyRunner<Script>) -> Verdict {
-    check_plans(property, all_plans(), |run| {
-        let expected_steps = failed_compensations(run.plan);
-        if expected_steps.is_empty() {
-            return Ok(());
+/// Checks `rule` on generated sagas, and on a long saga whose last action fails.
+fn check_sagas(property: &mut PropertyRunner<Script>, rule: Rule) -> Verdict {
+    let holds = |case: &Case<'_>| {
+        for (at, step, response) in case.steps() {
+            if let (Step::saga { plan }, Response::saga((calls, is_ok))) = (step, response)
+                && !plan.is_empty()
+            {
+                rule(plan, &without_retries(plan, calls), *is_ok)
+                    .map_err(|expected| Violation::new(at, expected, format!("{calls:?}, {is_ok}")))?;
+            }
         }
-
-        match run.result {
-            Err(Error::CompensationFailed { steps, .. }) => run.compare(&expected_steps, steps),
-            _ => run.check_result(),
-        }
-    })
-}
-
-/// R12, R13: every added step is run, compensated and reported, even if another has the same name.
-pub fn saga_steps_may_share_a_name(property: &mut PropertyRunner<Script>) -> Verdict {
-    let matches_the_model: Rule = |run| {
-        run.check_calls(|_| true)?;
-        run.check_result()
+        Ok(())
     };
-    let steps = plans_with_repeated_names().into_iter().map(saga);
-    check_steps(property, steps, |case| check_sagas(case, matches_the_model))
-}
 
-/// R13, R12, R14: a saga runs each action once and returns `Ok`, or stops at a failure, compensates
-/// exactly the completed steps in reverse order and returns an error.
-pub fn sagas_complete_or_are_undone(property: &mut PropertyRunner<Script>) -> Verdict {
-    let predicate = |case: &Case<'_, Script>| check_sagas(case, is_all_or_nothing);
-    let generated = any_plan().prop_map(|plan| vec![saga(plan)]);
-
-    // A saga without steps has nothing to undo, whatever it returns.
-    let mut plans = all_plans();
-    plans.retain(|plan| !plan.is_empty());
-
-    let unnamed_step = PlannedStep {
-        step: UNNAMED,
-        action: Outcome::Ok,
-        compensation: Outcome::Ok,
+    let planned = |(name, action_fails, compensation_fails)| PlannedStep {
+        name,
+        action_fails,
+        compensation_fails,
     };
-    let verdict = property.tolerating_panics(&[[saga(vec![unnamed_step])]], |property| {
-        check_plans(property, plans, is_all_or_nothing)
-    });
+    let any_step = (0..12_usize, weighted(0.2), weighted(0.15)).prop_map(planned);
+    let long_plan = (0..=70).map(|name| planned((name, name == 70, false))).collect();
 
-    verdict
-        .and_then(|| property.cases(96).forall(generated, predicate))
-        .and_then(|| property.burst(&[saga(full_buffer_drops_steps())], predicate))
+    property
+        .forall(vec(any_step, 1..10).prop_map(|plan| vec![saga(plan)]), holds)
+        .and_then(|| property.every([vec![saga(long_plan)]], holds))
 }
 
-/// Returns a very long plan with ordinary names, whose last action fails. Each step records two
-/// events, so the saga also overflows a bounded event store.
-fn full_buffer_drops_steps() -> Plan {
-    let mut plan = failing_after(&vec![Outcome::Ok; usize::from(BURST / 2)]);
-    for planned in &mut plan {
-        planned.step += FIRST_ORDINARY;
-    }
-    plan
-}
-
-/// Checks the calls of a saga, and that the saga returns an error exactly if an action has failed.
-/// Any error is accepted, and so is the retry of a callback that has failed.
-fn is_all_or_nothing(run: &SagaRun<'_>) -> Result<(), Violation> {
-    let calls = without_retries(run.plan, run.calls);
-    let run = SagaRun { calls: &calls, ..*run };
-    if let Err(violation) = run.check_calls(|_| true) {
-        return Err(violation.rule(broken_requirement(&run)));
-    }
-
-    match (failed_step(run.plan), run.result) {
-        (Some(failed), Ok(())) => {
-            let violation = Violation::new(run.at, format!("an error, because Action({failed}) fails"), "Ok(())");
-            Err(violation.rule("R13: a saga whose action fails returns an error."))
-        }
-        (None, Err(error)) => {
-            let violation = Violation::new(run.at, "Ok(())", format!("Err({error:?})"));
-            Err(violation.rule("R12: a saga whose actions all succeed returns `Ok`."))
-        }
-        _ => Ok(()),
+fn fails(plan: &[PlannedStep], call: Call) -> bool {
+    match call {
+        Call::Action(index) => plan.get(index).is_some_and(|step| step.action_fails),
+        Call::Compensation(index) => plan.get(index).is_some_and(|step| step.compensation_fails),
     }
 }
 
-/// Returns `calls` without the repeated calls of callbacks that fail.
 fn without_retries(plan: &[PlannedStep], calls: &[Call]) -> Vec<Call> {
     let mut kept = Vec::new();
     for &call in calls {
-        let is_retry = outcome_of(plan, call) != Outcome::Ok && kept.contains(&call);
+        let is_retry = fails(plan, call) && kept.contains(&call);
         if !is_retry {
             kept.push(call);
         }
     }
     kept
-}
-
-/// Returns the requirement that a saga breaks, given that its calls are not the expected calls.
-fn broken_requirement(run: &SagaRun<'_>) -> &'static str {
-    if run.check_calls(is_action).is_err() {
-        return "R12: actions run once each and in order, up to the first that fails.";
-    }
-
-    let stops_early = expected_calls(run.plan).starts_with(run.calls);
-    let is_failed_compensation = |call: &Call| is_compensation(call) && outcome_of(run.plan, *call) != Outcome::Ok;
-    if stops_early && run.calls.last().is_some_and(is_failed_compensation) {
-        return "R14: a failed compensation does not prevent the remaining ones.";
-    }
-
-    "R13: after a failed action, exactly the completed steps are compensated, in reverse order."
 }

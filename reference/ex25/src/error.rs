@@ -11,8 +11,8 @@ pub enum TwoPCError {
     /// A vote did not come in time.
     #[error("a participant did not vote in time")]
     Timeout,
-    /// A participant failed before voting.
-    #[error("a participant failed before it voted")]
+    /// A request to a participant failed.
+    #[error("a participant failed")]
     ParticipantFailed,
 }
 
@@ -36,12 +36,4 @@ pub enum SagaError {
     /// An action or compensation failed with this message.
     #[error("{0}")]
     StepFailed(String),
-    /// A step failed, and then at least one compensation failed too.
-    #[error("{cause}; not compensated: {}", steps.join(", "))]
-    CompensationFailed {
-        /// Why the step failed.
-        cause: Box<SagaError>,
-        /// The steps whose compensation failed, in the order in which they were tried.
-        steps: Vec<String>,
-    },
 }

@@ -56,27 +56,16 @@ impl SagaEvent {
 }
 
 /// Events of any number of sagas, oldest first.
-#[derive(Debug, Clone, Default)]
+#[derive(Debug, Clone)]
 pub struct SagaEventStore {
-    pub(crate) events: Vec<SagaEvent>,
+    /// The events.
+    pub events: Vec<SagaEvent>,
 }
 
 impl SagaEventStore {
-    /// An empty store.
-    #[must_use]
-    pub fn new() -> Self {
-        Self::default()
-    }
-
     /// Adds an event.
     pub fn append(&mut self, event: SagaEvent) {
         self.events.push(event);
-    }
-
-    /// All events.
-    #[must_use]
-    pub fn events(&self) -> &[SagaEvent] {
-        &self.events
     }
 
     /// Rebuilds a saga's state by replaying its events.
@@ -95,14 +84,10 @@ impl SagaEventStore {
 pub struct SagaState {
     /// The saga.
     pub saga_id: String,
-    /// The step currently running.
-    pub running: Option<String>,
     /// The steps that completed and were not compensated, oldest first.
     pub completed: Vec<String>,
     /// The step that failed.
     pub failed: Option<String>,
-    /// The step that is being compensated.
-    pub compensating: Option<String>,
     /// The steps that were compensated, in that order.
     pub compensated: Vec<String>,
 }
@@ -110,35 +95,29 @@ pub struct SagaState {
 impl SagaState {
     /// Creates the state of a saga that has not started.
     #[must_use]
-    pub fn new(saga_id: &str) -> Self {
+    fn new(saga_id: &str) -> Self {
         Self {
             saga_id: saga_id.to_owned(),
-            running: None,
             completed: Vec::new(),
             failed: None,
-            compensating: None,
             compensated: Vec::new(),
         }
     }
 
     /// Applies an event. Events of other sagas are ignored.
-    pub fn apply(&mut self, event: &SagaEvent) {
+    fn apply(&mut self, event: &SagaEvent) {
         if event.saga_id() != self.saga_id {
             return;
         }
         match event {
-            SagaEvent::StepStarted { step, .. } => self.running = Some(step.clone()),
+            SagaEvent::StepStarted { .. } | SagaEvent::CompensationStarted { .. } => {}
             SagaEvent::StepCompleted { step, .. } => {
-                self.running = None;
                 self.completed.push(step.clone());
             }
             SagaEvent::StepFailed { step, .. } => {
-                self.running = None;
                 self.failed = Some(step.clone());
             }
-            SagaEvent::CompensationStarted { step, .. } => self.compensating = Some(step.clone()),
             SagaEvent::CompensationCompleted { step, .. } => {
-                self.compensating = None;
                 // Step names may repeat. Compensation runs in reverse, so remove the last match.
                 if let Some(at) = self.completed.iter().rposition(|done| done == step) {
                     self.completed.remove(at);

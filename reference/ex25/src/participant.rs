@@ -1,16 +1,13 @@
 //! The coordinator's interface to participants: requests, votes and timeouts.
 
+use std::pin::Pin;
 use std::sync::Arc;
 use std::time::Duration;
 
-use tokio::sync::{mpsc, oneshot};
-use tokio::time::{Instant, timeout_at};
+use crate::TwoPCError;
 
 /// An operation that commits on all participants or on none.
-pub trait Transaction: Send + Sync {
-    /// Returns the ID used in the log and in requests to participants.
-    fn id(&self) -> String;
-}
+pub trait Transaction: Send + Sync {}
 
 /// A participant's vote on whether to commit.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -38,104 +35,45 @@ pub enum ParticipantState {
     Aborted,
 }
 
-/// A request that a participant answers through `reply`. Dropping `reply` signals a failure, and
-/// holding it without answering causes a timeout.
-#[derive(Debug)]
-pub enum ParticipantRequest {
-    /// Two-phase commit, first phase: vote.
-    Prepare {
-        /// The transaction.
-        txn: String,
-        /// The vote.
-        reply: oneshot::Sender<ParticipantVote>,
-    },
-    /// Three-phase commit, first phase: vote.
-    CanCommit {
-        /// The transaction.
-        txn: String,
-        /// The vote.
-        reply: oneshot::Sender<ParticipantVote>,
-    },
-    /// Three-phase commit, second phase: all voted to commit.
-    PreCommit {
-        /// The transaction.
-        txn: String,
-        /// The acknowledgement.
-        reply: oneshot::Sender<()>,
-    },
-    /// The last phase: commit.
-    Commit {
-        /// The transaction.
-        txn: String,
-        /// The acknowledgement.
-        reply: oneshot::Sender<()>,
-    },
-    /// The last phase: abort.
-    Abort {
-        /// The transaction.
-        txn: String,
-        /// The acknowledgement.
-        reply: oneshot::Sender<()>,
-    },
+/// A request, which is sent when the future is first polled, and its answer.
+pub type Reply<T> = Pin<Box<dyn Future<Output = Result<T, TwoPCError>> + Send>>;
+
+/// A service that takes part in one transaction at a time.
+pub trait Participant: Send + Sync {
+    /// Asks for a vote in two-phase commit.
+    fn prepare(&self, txn: &dyn Transaction) -> Reply<ParticipantVote>;
+    /// Asks for a vote in three-phase commit.
+    fn can_commit(&self, txn: &dyn Transaction) -> Reply<ParticipantVote>;
+    /// Announces that all have voted to commit.
+    fn pre_commit(&self) -> Reply<()>;
+    /// Announces the decision to commit.
+    fn commit(&self) -> Reply<()>;
+    /// Announces the decision to abort.
+    fn abort(&self) -> Reply<()>;
 }
 
-/// A handle for sending requests to a participant.
-#[derive(Debug, Clone)]
-pub struct ParticipantHandle {
-    name: Arc<str>,
-    requests: mpsc::UnboundedSender<ParticipantRequest>,
-}
+/// A shared participant.
+pub type ParticipantHandle = Arc<dyn Participant>;
 
-impl ParticipantHandle {
-    /// Returns a handle and the receiver from which the participant reads its requests.
-    #[must_use]
-    pub fn new(name: &str) -> (Self, mpsc::UnboundedReceiver<ParticipantRequest>) {
-        let (requests, arrivals) = mpsc::unbounded_channel();
-        let name = Arc::from(name);
-        (Self { name, requests }, arrivals)
-    }
-
-    /// The participant's name.
-    #[must_use]
-    pub fn name(&self) -> &str {
-        &self.name
-    }
-
-    /// Sends a request. If the receiver is closed, the request and its `reply` are dropped.
-    pub fn send(&self, request: ParticipantRequest) {
-        let _ = self.requests.send(request);
-    }
-}
-
-/// The reason why a participant did not reply.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Silence {
-    /// The deadline passed.
-    Late,
-    /// The reply channel was dropped.
-    Gone,
-}
-
-/// Sends a request to all participants and returns their replies in participant order. They share
-/// one deadline, so the whole phase takes at most `timeout`.
-pub(crate) async fn ask_all<R>(
+/// Sends a request to all participants at once and returns their answers in participant order. The
+/// whole phase takes at most `timeout`.
+pub(crate) async fn ask_all<T: Send + 'static>(
     participants: &[ParticipantHandle],
     timeout: Duration,
-    request: impl Fn(oneshot::Sender<R>) -> ParticipantRequest,
-) -> Vec<Result<R, Silence>> {
-    let deadline = Instant::now() + timeout;
-    let ask = |participant: &ParticipantHandle| {
-        let (reply, answer) = oneshot::channel();
-        participant.send(request(reply));
-        answer
-    };
-    let asked: Vec<oneshot::Receiver<R>> = participants.iter().map(ask).collect();
-    let mut answers = Vec::with_capacity(asked.len());
-    for answer in asked {
-        answers.push(match timeout_at(deadline, answer).await {
-            Ok(Ok(answer)) => Ok(answer),
-            Ok(Err(_)) => Err(Silence::Gone),
-            Err(_) => Err(Silence::Late),
+    request: impl Fn(&dyn Participant) -> Reply<T>,
+) -> Vec<Result<T, TwoPCError>> {
+    let mut tasks = Vec::new();
+    for participant in participants {
+        let reply = request(participant.as_ref());
+        tasks.push(tokio::spawn(tokio::time::timeout(timeout, reply)));
+    }
+
+    let mut answers = Vec::new();
+    for task in tasks {
+        answers.push(match task.await {
+            Ok(Ok(answer)) => answer,
+            Ok(Err(_)) => Err(TwoPCError::Timeout),
+            Err(_) => Err(TwoPCError::ParticipantFailed),
         });
     }
     answers

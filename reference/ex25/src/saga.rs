@@ -1,8 +1,6 @@
 //! Sagas (Garcia-Molina and Salem 1987): a chain of local steps, each with a way to undo it.
 
-use std::fmt;
-
-use crate::{SagaError, SagaEvent, SagaEventStore};
+use crate::SagaError;
 
 /// How a saga is coordinated.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -18,7 +16,7 @@ pub type CompensationHandler = Box<dyn Fn() -> Result<(), SagaError> + Send + Sy
 
 /// A step of a saga.
 pub struct SagaStep {
-    /// Its name, for errors and events.
+    /// Its name.
     pub name: String,
     /// Performs the step.
     pub action: Box<dyn Fn() -> Result<(), SagaError> + Send + Sync>,
@@ -26,47 +24,17 @@ pub struct SagaStep {
     pub compensation: CompensationHandler,
 }
 
-impl fmt::Debug for SagaStep {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("SagaStep")
-            .field("name", &self.name)
-            .finish_non_exhaustive()
-    }
-}
-
 /// Runs the steps of a saga, and undoes them if one fails.
-#[derive(Debug)]
+#[derive(Default)]
 pub struct SagaOrchestrator {
-    id: String,
     steps: Vec<SagaStep>,
-    events: SagaEventStore,
-}
-
-impl Default for SagaOrchestrator {
-    fn default() -> Self {
-        Self::new()
-    }
 }
 
 impl SagaOrchestrator {
-    /// A saga named `saga`, without steps.
+    /// Creates a saga without steps.
     #[must_use]
     pub fn new() -> Self {
-        Self::named("saga")
-    }
-
-    /// Creates an empty saga with the given ID.
-    #[must_use]
-    pub fn with_id(saga_id: &str) -> Self {
-        Self::named(saga_id)
-    }
-
-    fn named(saga_id: &str) -> Self {
-        Self {
-            id: saga_id.to_owned(),
-            steps: Vec::new(),
-            events: SagaEventStore::default(),
-        }
+        Self::default()
     }
 
     /// Adds a step at the end.
@@ -87,49 +55,24 @@ impl SagaOrchestrator {
     ///
     /// # Errors
     ///
-    /// Returns the failed step's error, wrapped in [`SagaError::CompensationFailed`] if a
-    /// compensation also failed.
+    /// Returns the error of the first compensation that failed, or else the action's error.
     pub async fn execute(&mut self) -> Result<(), SagaError> {
-        for at in 0..self.steps.len() {
-            self.record(at, |saga_id, step| SagaEvent::StepStarted { saga_id, step });
-            if let Err(cause) = (self.steps[at].action)() {
-                let error = cause.to_string();
-                self.record(at, |saga_id, step| SagaEvent::StepFailed { saga_id, step, error });
-                return Err(self.compensate(at, cause));
+        for (at, step) in self.steps.iter().enumerate() {
+            if let Err(cause) = (step.action)() {
+                self.compensate(at)?;
+                return Err(cause);
             }
-            self.record(at, |saga_id, step| SagaEvent::StepCompleted { saga_id, step });
         }
         Ok(())
     }
 
-    /// Returns the events recorded so far.
-    #[must_use]
-    pub fn events(&self) -> &SagaEventStore {
-        &self.events
-    }
-
-    /// Compensates the steps before index `failed` and returns the saga's overall error.
-    fn compensate(&mut self, failed: usize, cause: SagaError) -> SagaError {
-        let mut stuck = Vec::new();
-        for at in (0..failed).rev() {
-            self.record(at, |saga_id, step| SagaEvent::CompensationStarted { saga_id, step });
-            match (self.steps[at].compensation)() {
-                Ok(()) => self.record(at, |saga_id, step| SagaEvent::CompensationCompleted { saga_id, step }),
-                Err(_) => stuck.push(self.steps[at].name.clone()),
-            }
+    /// Compensates the steps before index `failed`, and returns the first error.
+    fn compensate(&self, failed: usize) -> Result<(), SagaError> {
+        let mut outcome = Ok(());
+        for step in self.steps[..failed].iter().rev() {
+            let result = (step.compensation)();
+            outcome = outcome.and(result);
         }
-        if stuck.is_empty() {
-            cause
-        } else {
-            SagaError::CompensationFailed {
-                cause: Box::new(cause),
-                steps: stuck,
-            }
-        }
-    }
-
-    fn record(&mut self, at: usize, event: impl FnOnce(String, String) -> SagaEvent) {
-        let event = event(self.id.clone(), self.steps[at].name.clone());
-        self.events.events.push(event);
+        outcome
     }
 }

@@ -3,10 +3,10 @@
 
 use std::time::Duration;
 
-use tokio::sync::oneshot;
-
-use crate::participant::{Silence, ask_all};
-use crate::{ParticipantHandle, ParticipantRequest, ParticipantState, ParticipantVote, ThreePCError, Transaction};
+use crate::participant::ask_all;
+use crate::{
+    Participant, ParticipantHandle, ParticipantState, ParticipantVote, Reply, ThreePCError, Transaction, TwoPCError,
+};
 
 /// The phases of three-phase commit.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -22,7 +22,6 @@ pub enum ThreePCPhase {
 }
 
 /// Runs three-phase commit over a set of participants.
-#[derive(Debug)]
 pub struct ThreePhaseCoordinator {
     participants: Vec<ParticipantHandle>,
     timeout: Duration,
@@ -44,25 +43,12 @@ impl ThreePhaseCoordinator {
     ///
     /// Returns the reason for an abort, which can only happen before `PreCommit` is sent.
     pub async fn execute<T: Transaction>(&mut self, txn: T) -> Result<(), ThreePCError> {
-        let txn = txn.id();
         if let Some(refusal) = self.refusal(&txn).await {
-            self.tell(|reply| ParticipantRequest::Abort {
-                txn: txn.clone(),
-                reply,
-            })
-            .await;
+            self.tell(|participant| participant.abort()).await;
             return Err(refusal);
         }
-        self.tell(|reply| ParticipantRequest::PreCommit {
-            txn: txn.clone(),
-            reply,
-        })
-        .await;
-        self.tell(|reply| ParticipantRequest::Commit {
-            txn: txn.clone(),
-            reply,
-        })
-        .await;
+        self.tell(|participant| participant.pre_commit()).await;
+        self.tell(|participant| participant.commit()).await;
         Ok(())
     }
 
@@ -91,22 +77,19 @@ impl ThreePhaseCoordinator {
         ]
     }
 
-    async fn refusal(&self, txn: &str) -> Option<ThreePCError> {
-        let can_commit = |reply| ParticipantRequest::CanCommit {
-            txn: txn.to_owned(),
-            reply,
-        };
+    async fn refusal(&self, txn: &dyn Transaction) -> Option<ThreePCError> {
+        let can_commit = |participant: &dyn Participant| participant.can_commit(txn);
         let votes = ask_all(&self.participants, self.timeout, can_commit).await;
         votes.into_iter().find_map(|vote| match vote {
             Ok(ParticipantVote::VoteCommit) => None,
             Ok(ParticipantVote::VoteAbort) => Some(ThreePCError::Aborted),
-            Ok(ParticipantVote::Timeout) | Err(Silence::Late) => Some(ThreePCError::Timeout),
-            Err(Silence::Gone) => Some(ThreePCError::ParticipantFailed),
+            Ok(ParticipantVote::Timeout) | Err(TwoPCError::Timeout) => Some(ThreePCError::Timeout),
+            Err(_) => Some(ThreePCError::ParticipantFailed),
         })
     }
 
     /// Broadcasts a request and waits for acknowledgements until the phase timeout.
-    async fn tell(&self, request: impl Fn(oneshot::Sender<()>) -> ParticipantRequest) {
+    async fn tell(&self, request: impl Fn(&dyn Participant) -> Reply<()>) {
         ask_all(&self.participants, self.timeout, request).await;
     }
 }

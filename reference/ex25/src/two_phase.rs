@@ -1,16 +1,12 @@
 //! Two-phase commit (Gray 1978): collect votes, log the decision, then announce it.
 
-use std::collections::HashMap;
 use std::time::Duration;
 
-use crate::participant::{Silence, ask_all};
-use crate::{
-    ParticipantHandle, ParticipantRequest, ParticipantState, ParticipantVote, Transaction, TransactionLog, TwoPCError,
-    TwoPCPhase,
-};
+use crate::log::TransactionLog;
+use crate::participant::ask_all;
+use crate::{Participant, ParticipantHandle, ParticipantState, ParticipantVote, Transaction, TwoPCError, TwoPCPhase};
 
 /// Runs two-phase commit over a set of participants.
-#[derive(Debug)]
 pub struct TwoPhaseCoordinator {
     participants: Vec<ParticipantHandle>,
     timeout: Duration,
@@ -21,16 +17,10 @@ impl TwoPhaseCoordinator {
     /// Creates a coordinator with an empty log. It waits at most `timeout` per phase.
     #[must_use]
     pub fn new(participants: Vec<ParticipantHandle>, timeout: Duration) -> Self {
-        Self::with_log(participants, timeout, TransactionLog::new())
-    }
-
-    /// Creates a coordinator that uses an existing log.
-    #[must_use]
-    pub fn with_log(participants: Vec<ParticipantHandle>, timeout: Duration, log: TransactionLog) -> Self {
         Self {
             participants,
             timeout,
-            log,
+            log: TransactionLog::default(),
         }
     }
 
@@ -43,40 +33,27 @@ impl TwoPhaseCoordinator {
     ///
     /// Returns the reason for an abort, after sending `Abort` to every participant.
     pub async fn execute<T: Transaction>(&mut self, txn: T) -> Result<(), TwoPCError> {
-        let txn = txn.id();
-        self.log.log_phase(&txn, TwoPCPhase::Prepare);
+        self.log.log_phase(TwoPCPhase::Prepare);
         let refusal = self.refusal(&txn).await;
         let decision = match refusal {
             None => TwoPCPhase::Commit,
             Some(_) => TwoPCPhase::Abort,
         };
         // Once logged, the decision is final even if the coordinator crashes.
-        self.log.log_phase(&txn, decision.clone());
-        self.tell(&txn, &decision).await;
+        self.log.log_phase(decision.clone());
+        self.tell(&decision).await;
         refusal.map_or(Ok(()), Err)
     }
 
-    /// Resends logged decisions and aborts undecided transactions, so participants may receive a
-    /// decision twice. Returns each transaction's ID and decision, in starting order.
-    pub async fn recover(&mut self) -> Vec<(String, TwoPCPhase)> {
-        let mut decisions: Vec<(String, TwoPCPhase)> = Vec::new();
-        let mut positions = HashMap::new();
-        for record in self.log.records() {
-            let position = *positions.entry(record.txn.clone()).or_insert(decisions.len());
-            match decisions.get_mut(position) {
-                Some((_, decision)) => *decision = record.phase,
-                None => decisions.push((record.txn, record.phase)),
-            }
+    /// Finishes the last transaction: repeats its decision, or aborts if there is no decision.
+    pub async fn recover(&mut self) {
+        if self.log.last_phase() == Some(TwoPCPhase::Prepare) {
+            // Aborting is safe: a commit is always logged before it is sent.
+            self.log.log_phase(TwoPCPhase::Abort);
         }
-        for (txn, decision) in &mut decisions {
-            if *decision == TwoPCPhase::Prepare {
-                // Aborting is safe: a commit is always logged before it is sent.
-                *decision = TwoPCPhase::Abort;
-                self.log.log_phase(txn, TwoPCPhase::Abort);
-            }
-            self.tell(txn, decision).await;
+        if let Some(logged) = self.log.last_phase() {
+            self.tell(&logged).await;
         }
-        decisions
     }
 
     /// Decides the outcome from the reachable participants' states after a coordinator failure.
@@ -99,30 +76,23 @@ impl TwoPhaseCoordinator {
     }
 
     /// Collects the votes. Returns the reason to abort, or `None` if all voted to commit.
-    async fn refusal(&self, txn: &str) -> Option<TwoPCError> {
-        let prepare = |reply| ParticipantRequest::Prepare {
-            txn: txn.to_owned(),
-            reply,
-        };
+    async fn refusal(&self, txn: &dyn Transaction) -> Option<TwoPCError> {
+        let prepare = |participant: &dyn Participant| participant.prepare(txn);
         let votes = ask_all(&self.participants, self.timeout, prepare).await;
         votes.into_iter().find_map(|vote| match vote {
             Ok(ParticipantVote::VoteCommit) => None,
             Ok(ParticipantVote::VoteAbort) => Some(TwoPCError::Aborted),
-            Ok(ParticipantVote::Timeout) | Err(Silence::Late) => Some(TwoPCError::Timeout),
-            Err(Silence::Gone) => Some(TwoPCError::ParticipantFailed),
+            Ok(ParticipantVote::Timeout) => Some(TwoPCError::Timeout),
+            Err(error) => Some(error),
         })
     }
 
     /// Broadcasts the decision and waits for acknowledgements, ignoring any that time out.
-    async fn tell(&self, txn: &str, decision: &TwoPCPhase) {
-        ask_all(&self.participants, self.timeout, |reply| {
-            let txn = txn.to_owned();
-            if *decision == TwoPCPhase::Commit {
-                ParticipantRequest::Commit { txn, reply }
-            } else {
-                ParticipantRequest::Abort { txn, reply }
-            }
-        })
-        .await;
+    async fn tell(&self, decision: &TwoPCPhase) {
+        let announce = |participant: &dyn Participant| match decision {
+            TwoPCPhase::Commit => participant.commit(),
+            _ => participant.abort(),
+        };
+        ask_all(&self.participants, self.timeout, announce).await;
     }
 }
