@@ -26,8 +26,8 @@ use std::time::Duration;
 use ex09::{CompareTarget, PutOptions, RegistryConfig, ServiceRegistry, WatchHandle};
 use ex09_protocol::{
     Action, Aged, Delivery, Done, Entry, ErrorKind, Event, Expiry, Handles, InRuntime, Instance, KeyRange, Lifetime,
-    Moment, NO_LEASE, Operation, Order, Probe, Query, Registry, Relation, Reply, ResponseRevisions, Servers, Service,
-    Slot, Status, StatusFilter, Waited, Wanted, rewritten_value,
+    Moment, NO_LEASE, Operation, Order, Probe, Registry, Relation, Reply, ResponseRevisions, Servers, Service, Slot,
+    Status, StatusFilter, Waited, Wanted, rewritten_value,
 };
 use runner::aio::{Flavor, Runtime};
 use runner::schedule::{Raced, Schedule};
@@ -174,9 +174,11 @@ impl Registry for Driver {
         success: Vec<Operation>,
         failure: Vec<Operation>,
     ) -> Result<Vec<Done>, ErrorKind> {
-        // No script writes this key, so its version is 0.
-        let version = if holds { 0 } else { 1 };
-        let compare = vec![comparisons::equals("absent", CompareTarget::Version(version))];
+        let mut compare = Vec::new();
+        if !holds {
+            // No script writes this key.
+            compare.push(comparisons::equals("absent", CompareTarget::Version(1)));
+        }
         transactions::commit(self, compare, success, failure)
     }
 
@@ -228,10 +230,6 @@ impl Registry for Driver {
         revisions::get_compacted(self, &key, moment)
     }
 
-    fn watch_compacted(&mut self, key: String, moment: Moment) -> bool {
-        watches::watch_compacted(self, &key, moment)
-    }
-
     fn age(&mut self) -> Aged {
         revisions::age(self)
     }
@@ -256,10 +254,6 @@ impl Registry for Driver {
         prefixes::keys_only(self, &prefix)
     }
 
-    fn query(&mut self, key: String, options: Query) -> Vec<Entry> {
-        prefixes::query(self, &key, &options)
-    }
-
     fn if_version(&mut self, key: String, relation: Relation, version: u64) -> Result<bool, ErrorKind> {
         comparisons::if_version(self, &key, relation, version)
     }
@@ -280,16 +274,8 @@ impl Registry for Driver {
         comparisons::if_lease(self, &key, slot)
     }
 
-    fn if_permanent(&mut self, key: String) -> Result<bool, ErrorKind> {
-        comparisons::if_permanent(self, &key)
-    }
-
     fn if_all(&mut self, versions: Vec<(String, u8)>) -> Result<bool, ErrorKind> {
         comparisons::if_all(self, &versions)
-    }
-
-    fn commit_refused(&mut self, operations: Vec<Operation>) -> bool {
-        transactions::commit_refused(self, operations)
     }
 
     fn watch(&mut self, slot: Slot, key: String) -> Result<(), ErrorKind> {
@@ -316,22 +302,6 @@ impl Registry for Driver {
         watches::watch_with_prev_kv(self, slot, &prefix)
     }
 
-    fn watch_during_puts(&mut self, slot: Slot, key: String) -> Result<(), ErrorKind> {
-        watches::watch_during_puts(self, slot, key)
-    }
-
-    fn watch_from_compaction(&mut self, slot: Slot, key: String) {
-        watches::watch_from_compaction(self, slot, &key);
-    }
-
-    fn commit_with_options(&mut self) -> Vec<Entry> {
-        transactions::commit_with_options(self)
-    }
-
-    fn watch_nothing(&mut self) -> bool {
-        watches::watch_nothing(self)
-    }
-
     fn watch_with(&mut self, slot: Slot, prefix: String, moment: Moment, wanted: Wanted) -> Result<(), ErrorKind> {
         watches::watch_filtered(self, slot, &prefix, wanted, Some(moment))
     }
@@ -342,10 +312,6 @@ impl Registry for Driver {
 
     fn drain_deletions(&mut self, slot: Slot) -> Vec<(String, Option<Vec<u8>>)> {
         events::drain_deletions(self, slot)
-    }
-
-    fn drain_entries(&mut self, slot: Slot) -> Vec<Option<Entry>> {
-        events::drain_entries(self, slot)
     }
 
     fn drain_revisions(&mut self, slot: Slot) -> Vec<ResponseRevisions> {
@@ -394,9 +360,7 @@ impl Registry for Driver {
     }
 
     fn unknown_lease(&mut self, slot: Slot) {
-        // Each slot gets another ID, and slot 0 gets the ID 0.
-        let spacing = NO_LEASE >> Slot::BITS;
-        self.handles.grant(slot, Some(spacing * u64::from(slot)));
+        self.handles.grant(slot, Some(NO_LEASE + u64::from(slot)));
     }
 
     fn revoke(&mut self, slot: Slot) -> Result<(), ErrorKind> {
@@ -407,16 +371,6 @@ impl Registry for Driver {
         if self.handles.granted(old) != self.handles.granted(new) {
             let _ = leases::revoke(self, old);
         }
-    }
-
-    fn revoke_during_put(&mut self, key: String, slot: Slot) {
-        leases::revoke_during_put(self, &key, slot);
-    }
-
-    fn end(&mut self, slot: Slot) -> Result<(), ErrorKind> {
-        let answer = leases::revoke(self, slot);
-        self.handles.forget(slot);
-        answer
     }
 
     fn lease_keys(&mut self, slot: Slot) -> Result<Vec<String>, ErrorKind> {

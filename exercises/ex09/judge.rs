@@ -19,23 +19,26 @@
 //! - Destructors that spawn tasks. Registries and watches are dropped inside their runtime.
 //! - A log that watchers read at their own pace, which never ends a lagging watch.
 //! - A service whose lease ignores its `Ttl` check, or passes to the registration that replaces it.
+//! - A revision for each key of a transaction or a prefix deletion, and versions that start at 0.
+//! - Comparisons that never hold for an absent key.
+//! - Services stored under keys that join their namespace, name and ID with `/`.
+//! - A `discover` that leaves out unhealthy services.
 //! - One thread that probes all services in turn. A new service may wait for the next round.
 
-mod combined;
-mod comparisons;
 mod concurrency;
+mod etcd_numbering;
 mod expiry;
 mod generators;
 mod health;
 mod keys;
 mod lease_durations;
 mod leases;
+mod live_services;
 mod model;
 mod prefixes;
 mod revisions;
 mod safe_keys;
 mod safe_leases;
-mod safe_services;
 mod safe_transactions;
 mod safe_watches;
 mod safety;
@@ -76,8 +79,6 @@ const SHORT_MS: u16 = 50;
 /// A sleep that lets background tasks run, in milliseconds.
 const PAUSE_MS: u16 = 30;
 
-/// More items than a batch of 128 holds.
-const PAST_I8: u8 = 130;
 /// More keys than one byte can count.
 const PAST_U8: u16 = 260;
 /// More keys than a table of 1024 holds.
@@ -86,8 +87,6 @@ const MANY_KEYS: u16 = 1025;
 const DEFAULT_BUFFER: u16 = 1000;
 /// More commits than [`DEFAULT_BUFFER`].
 const MANY_COMMITS: u16 = 1100;
-/// The length of a value that does not fit in 16 bits.
-const PAST_U16_BYTES: usize = 65_537;
 
 /// Checks `holds` on the `generated` scripts, and then on the `fixed` scripts.
 fn check(

@@ -41,7 +41,7 @@ runner::protocol! {
         /// Starts a new registry with this `event_buffer_size`.
         fn limit_buffer(size: u16) => "let registry = ServiceRegistry::new(RegistryConfig {{ event_buffer_size: {size}, ..Default::default() }});";
         /// Starts a new registry with this `min_lease_ttl_secs`.
-        fn limit_leases(secs: u16) => "let registry = ServiceRegistry::new(RegistryConfig {{ min_lease_ttl_secs: {secs}, ..Default::default() }});";
+        fn limit_leases(secs: u16) => "let registry = ServiceRegistry::new(RegistryConfig {{ min_lease_ttl_secs: {secs}, health_check_interval_secs: 1, ..Default::default() }});";
         /// Starts a new registry that compacts its whole history each second.
         fn compact_each_second() => "let registry = ServiceRegistry::new(RegistryConfig {{ compaction_interval_secs: 1, revision_retention_secs: 0, ..Default::default() }});";
 
@@ -79,8 +79,6 @@ runner::protocol! {
         /// Writes `old`. One transaction then overwrites or deletes the key, and reads it at the
         /// revision of that write. Returns the values read, and notes both revisions.
         fn change_then_read_past(key: String, delete: bool) -> Result<Vec<String>, ErrorKind> => { format!("let r = registry.put({key:?}, b\"old\".to_vec(), Default::default()).await?.revision; registry.txn(/* {} {key:?}, then get it at revision r */).await?.responses[1]", if *delete { "delete" } else { "put \"new\" in" }) };
-        /// Runs a transaction whose operations have options. Returns the entries in its responses.
-        fn commit_with_options() -> Vec<Entry> => "registry.txn(/* put \"/1\" = 9 with prev_kv, put \"/2\" = 2 with ignore_value, delete \"/3\", get prefix \"/\" with Descend, limit 2 and keys_only */).await?.responses /* the first prev_kv, prev_kvs, kvs */";
         /// The moment of the current revision.
         fn current_revision() -> Moment => "registry.current_revision().await /* n stands for rn */";
         /// The revisions of all moments so far.
@@ -105,9 +103,6 @@ runner::protocol! {
         /// Reads at a moment below the one compacted to. Whether that is refused as it should be,
         /// if there is such a moment.
         fn get_compacted(key: String, moment: Moment) -> bool => "matches!(registry.get({key:?}, GetOptions {{ prefix: /* either */, revision: Some(/* compacted revision number {moment} */), ..Default::default() }}).await, Err(RegistryError::RevisionCompacted {{ .. }}))";
-        /// Watches from a moment below the one compacted to. Whether that is refused, if there is
-        /// such a moment.
-        fn watch_compacted(key: String, moment: Moment) -> bool => "matches!(registry.watch({key:?}, WatchOptions {{ start_revision: Some(/* compacted revision number {moment} */), ..options }}).await, Err(RegistryError::RevisionCompacted {{ .. }}))";
         /// Writes to two new registries until the first compacts. Returns whether each has
         /// compacted.
         fn age() -> Aged => "/* keep writing, with compaction_interval_secs: 1; are early revisions compacted with revision_retention_secs [1, 300]? */";
@@ -123,8 +118,6 @@ runner::protocol! {
         fn first(prefix: String, order: Order, limit: u8) -> Vec<String> => "registry.get({prefix:?}, GetOptions {{ prefix: true, limit: Some({limit}), sort_order: SortOrder::{order:?}, ..Default::default() }}).await?.kvs";
         /// The keys with a prefix and what comes as their values. Sorted.
         fn keys_only(prefix: String) -> Vec<(String, Vec<u8>)> => "registry.get({prefix:?}, GetOptions {{ prefix: true, keys_only: true, ..Default::default() }}).await?.kvs";
-        /// Reads with any combination of options. An error gives no entries.
-        fn query(key: String, options: Query) -> Vec<Entry> => "registry.get({key:?}, /* {options:?} */).await?.kvs";
 
         /// A transaction that compares a key's version, then writes `/yes` or `/no`. Whether it
         /// succeeded.
@@ -139,20 +132,13 @@ runner::protocol! {
         fn if_value(key: String, relation: Relation, value: Vec<u8>) -> Result<bool, ErrorKind> => "registry.txn(/* if the value of {key:?} is {relation:?} {value:?} put \"/yes\" else put \"/no\" */).await?.succeeded";
         /// Like `if_version`, for equality with a lease. Skipped if the key or the lease is absent.
         fn if_lease(key: String, slot: Slot) -> Result<bool, ErrorKind> => "registry.txn(/* if the lease of {key:?} is l{slot} put \"/yes\" else put \"/no\" */).await?.succeeded";
-        /// Like `if_lease`, for lease 0, which keys without lease have.
-        fn if_permanent(key: String) -> Result<bool, ErrorKind> => "registry.txn(/* if the lease of {key:?} is 0 put \"/yes\" else put \"/no\" */).await?.succeeded";
         /// Like `if_version`, for equality with the versions of several keys.
         fn if_all(versions: Vec<(String, u8)>) -> Result<bool, ErrorKind> => "registry.txn(/* if versions are {versions:?} put \"/yes\" else put \"/no\" */).await?.succeeded";
-        /// A transaction that ends by attaching a key to a lease that does not exist. Whether it is
-        /// refused.
-        fn commit_refused(operations: Vec<Operation>) -> bool => "registry.txn(/* {operations:?}, then a put with an unknown lease */).await.is_err()";
 
         /// Watches a key. A slot takes one watch at a time.
         fn watch(slot: Slot, key: String) -> Result<(), ErrorKind> => "let w{slot} = registry.watch({key:?}, options).await?;";
         /// Watches a key from a moment on; from now, if there was none yet.
         fn watch_from(slot: Slot, key: String, moment: Moment) -> Result<(), ErrorKind> => "let w{slot} = registry.watch({key:?}, WatchOptions {{ start_revision: Some(r{moment}), ..options }}).await?;";
-        /// Watches a key from exactly the compacted revision, which the registry may refuse.
-        fn watch_from_compaction(slot: Slot, key: String) => "let w{slot} = registry.watch({key:?}, WatchOptions {{ start_revision: Some(/* the argument of compact */), ..options }}).await?;";
         /// Watches all keys with a prefix from a moment on.
         fn watch_prefix_from(slot: Slot, prefix: String, moment: Moment) -> Result<(), ErrorKind> => "let w{slot} = registry.watch({prefix:?}, WatchOptions {{ prefix: true, start_revision: Some(r{moment}), ..options }}).await?;";
         /// Watches all keys with a prefix.
@@ -161,10 +147,6 @@ runner::protocol! {
         fn watch_filtered(slot: Slot, prefix: String, wanted: Wanted) -> Result<(), ErrorKind> => "let w{slot} = registry.watch({prefix:?}, WatchOptions {{ prefix: true, filters: /* only {wanted:?} */, ..options }}).await?;";
         /// Watches all keys with a prefix, and asks what deleted keys held.
         fn watch_with_prev_kv(slot: Slot, prefix: String) -> Result<(), ErrorKind> => "let w{slot} = registry.watch({prefix:?}, WatchOptions {{ prefix: true, prev_kv: true, ..options }}).await?;";
-        /// Creates a watch from the first moment while the key is being written.
-        fn watch_during_puts(slot: Slot, key: String) -> Result<(), ErrorKind> => "let (w{slot}, _) = tokio::join!(registry.watch({key:?}, /* from r1 */), /* put {key:?} = 1, 2, 3, 4 */);";
-        /// Returns whether a watch with both filters delivers an event.
-        fn watch_nothing() -> bool => "registry.watch(\"/a\", /* filters: [NoPut, NoDelete] */).await?; /* put and delete \"/a\"; does an event arrive? */";
         /// Watches a prefix from a moment, with a filter and `prev_kv`.
         fn watch_with(slot: Slot, prefix: String, moment: Moment, wanted: Wanted) -> Result<(), ErrorKind> => "let w{slot} = registry.watch({prefix:?}, WatchOptions {{ prefix: true, prev_kv: true, start_revision: Some(r{moment}), filters: /* only {wanted:?} */ }}).await?;";
         /// Reads all that a watch has to deliver. To know that nothing is missing, writes more and
@@ -172,8 +154,6 @@ runner::protocol! {
         fn drain(slot: Slot) -> Delivery => "while let Some(response) = w{slot}.next().await {{ /* collect the events */ }}";
         /// Like `drain`, but returns only the deleted keys, with their last values.
         fn drain_deletions(slot: Slot) -> Vec<(String, Option<Vec<u8>>)> => "while let Some(response) = w{slot}.next().await {{ /* collect each Delete with its prev_value */ }}";
-        /// Like `drain`, but returns the entry that each event carries.
-        fn drain_entries(slot: Slot) -> Vec<Option<Entry>> => "while let Some(response) = w{slot}.next().await {{ /* the KeyValue or prev_value of each event */ }}";
         /// Like `drain`, but returns the revisions of each response.
         fn drain_revisions(slot: Slot) -> Vec<ResponseRevisions> => "while let Some(response) = w{slot}.next().await {{ /* collect the revisions of the response and of its events */ }}";
         /// Like `drain`, but returns the `mod_revision` of each event, with 0 for a deletion.
@@ -190,7 +170,7 @@ runner::protocol! {
         /// Returns the granted milliseconds, or `None` if the lease is refused.
         fn granted(ms: u64) -> Option<u64> => "registry.lease_info(registry.lease_grant(Duration::from_millis({ms})).await?).await?.granted_ttl.as_millis()";
         /// The number of a lease that was never granted, in a slot.
-        fn unknown_lease(slot: Slot) => "let l{slot} = /* an ID that was never granted; 0 for l0 */;";
+        fn unknown_lease(slot: Slot) => "let l{slot} = /* an ID that was never granted */;";
         /// Writes a key of a lease. This and the following do nothing with a slot without lease.
         fn put_leased(key: String, value: u8, slot: Slot) -> Result<(), ErrorKind> => "registry.put({key:?}, vec![{value}], PutOptions {{ lease: Some(l{slot}), ..Default::default() }}).await";
         /// Writes `count` keys of a lease. Stops at the first error.
@@ -201,10 +181,6 @@ runner::protocol! {
         fn revoke(slot: Slot) -> Result<(), ErrorKind> => "registry.lease_revoke(l{slot}).await";
         /// Revokes the lease of a replaced registration, unless the new one reuses it.
         fn revoke_replaced(old: Slot, new: Slot) => "if l{old} != l{new} {{ let _ = registry.lease_revoke(l{old}).await; }}";
-        /// Revokes a lease while a key is being attached to it.
-        fn revoke_during_put(key: String, slot: Slot) => "tokio::join!(registry.put({key:?}, vec![1], /* lease l{slot} */), registry.lease_revoke(l{slot}));";
-        /// Revokes a lease and empties its slot, so that later steps do not use the lease.
-        fn end(slot: Slot) -> Result<(), ErrorKind> => "registry.lease_revoke(l{slot}).await /* later calls with l{slot} are skipped */";
         /// The keys of a lease. Sorted.
         fn lease_keys(slot: Slot) -> Result<Vec<String>, ErrorKind> => "registry.lease_info(l{slot}).await?.keys";
         /// Renews a lease. Returns whether the whole duration is left again.

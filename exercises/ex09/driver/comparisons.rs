@@ -67,12 +67,6 @@ pub(super) fn if_lease(driver: &Driver, key: &str, slot: Slot) -> Succeeded {
     choose_branch(driver, vec![equals(key, CompareTarget::Lease(lease))])
 }
 
-/// Compares the lease of an existing key with 0, which stands for no lease.
-pub(super) fn if_permanent(driver: &Driver, key: &str) -> Succeeded {
-    keys::get(driver, key)?;
-    choose_branch(driver, vec![equals(key, CompareTarget::Lease(0))])
-}
-
 /// Compares each key with its given version, in one transaction.
 pub(super) fn if_all(driver: &Driver, versions: &[(String, u8)]) -> Succeeded {
     let mut comparisons = Vec::new();

@@ -1,12 +1,12 @@
 //! Reads events from watches.
 
 use ex09::{PutOptions, ServiceRegistry, WatchEvent, WatchHandle, WatchResponse};
-use ex09_protocol::{Delivery, End, Entry, Event, KeyRange, ResponseRevisions, Slot, Wanted, mark, number_of_mark};
+use ex09_protocol::{Delivery, End, Event, KeyRange, ResponseRevisions, Slot, Wanted, mark, number_of_mark};
 use runner::aio::{Boxed, Runtime};
 use runner::polling::{INTERVAL, give_up, max_polls};
 use tokio::time::timeout;
 
-use super::{Driver, Watch, keys, watches};
+use super::{Driver, Watch, watches};
 
 /// The responses that were read from a watch, without the marks.
 struct Received {
@@ -83,6 +83,8 @@ fn mark_number(event: &WatchEvent) -> Option<u32> {
     match event {
         WatchEvent::Put(kv) => number_of_mark(&kv.key, Some(&kv.value)),
         WatchEvent::Delete { key, .. } => number_of_mark(key, None),
+        #[allow(unreachable_patterns, reason = "a submission may add variants")]
+        _ => None,
     }
 }
 
@@ -123,10 +125,12 @@ fn latest_put(events: &[WatchEvent]) -> u64 {
     greatest
 }
 
-pub(super) fn to_event(event: &WatchEvent) -> Event {
+pub(super) fn to_event(event: &WatchEvent) -> Option<Event> {
     match event {
-        WatchEvent::Put(kv) => Event::Put(kv.key.clone(), kv.value.clone()),
-        WatchEvent::Delete { key, .. } => Event::Delete(key.clone()),
+        WatchEvent::Put(kv) => Some(Event::Put(kv.key.clone(), kv.value.clone())),
+        WatchEvent::Delete { key, .. } => Some(Event::Delete(key.clone())),
+        #[allow(unreachable_patterns, reason = "a submission may add variants")]
+        _ => None,
     }
 }
 
@@ -137,7 +141,7 @@ pub(super) fn drain(driver: &mut Driver, slot: Slot) -> Delivery {
     let mut events = Vec::new();
     for response in &responses {
         for event in &response.events {
-            events.push(to_event(event));
+            events.extend(to_event(event));
         }
     }
     Delivery { events, end }
@@ -154,21 +158,6 @@ pub(super) fn drain_deletions(driver: &mut Driver, slot: Slot) -> Vec<(String, O
         }
     }
     deletions
-}
-
-/// Reads a watch until it has caught up, and returns the entry that each event wrote or deleted.
-pub(super) fn drain_entries(driver: &mut Driver, slot: Slot) -> Vec<Option<Entry>> {
-    let mut entries = Vec::new();
-    for response in read_watch(driver, slot).responses {
-        for event in response.events {
-            let kv = match event {
-                WatchEvent::Put(kv) => Some(kv),
-                WatchEvent::Delete { prev_value, .. } => prev_value,
-            };
-            entries.push(kv.map(|kv| keys::entry(driver, kv)));
-        }
-    }
-    entries
 }
 
 /// Reads a watch until it has caught up, and returns the revisions in each response.

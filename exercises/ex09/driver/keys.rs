@@ -104,7 +104,6 @@ pub(super) fn entry(driver: &Driver, kv: KeyValue) -> Entry {
     Entry {
         key: kv.key,
         value: kv.value,
-        version: kv.version,
         created: driver.handles.moment(kv.create_revision),
         modified: driver.handles.moment(kv.mod_revision),
         lease: kv.lease.map(|lease| driver.handles.slot(lease)),

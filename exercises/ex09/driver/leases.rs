@@ -1,10 +1,9 @@
 //! Grants, uses, renews and revokes leases.
 
-use std::pin::pin;
 use std::time::{Duration, Instant};
 
 use ex09::{PutOptions, RegistryConfig, RegistryError};
-use ex09_protocol::{ErrorKind, Slot, join, sort_names};
+use ex09_protocol::{ErrorKind, Slot, sort_names};
 
 use super::Driver;
 
@@ -39,6 +38,8 @@ fn lease_in(driver: &Driver, slot: Slot) -> Result<u64, ErrorKind> {
 pub(super) fn limit(driver: &mut Driver, secs: u16) {
     driver.restart(RegistryConfig {
         min_lease_ttl_secs: u64::from(secs),
+        // One periodic task may both probe services and end leases.
+        health_check_interval_secs: 1,
         ..RegistryConfig::default()
     });
     driver.handles.allows_short_leases = secs == 0;
@@ -112,13 +113,4 @@ pub(super) fn has_aged(driver: &Driver, slot: Slot) -> Result<bool, ErrorKind> {
 
     let age = info.granted_ttl.saturating_sub(info.ttl);
     Ok(MIN_AGE <= age && age < info.granted_ttl / 2)
-}
-
-/// Attaches `key` to a lease, and revokes the lease as soon as the `put` suspends or returns.
-pub(super) fn revoke_during_put(driver: &Driver, key: &str, slot: Slot) {
-    let Ok(lease) = lease_in(driver, slot) else { return };
-
-    let put = async { drop(driver.registry.put(key, vec![1], leased(lease)).await) };
-    let revoke = async { drop(driver.registry.lease_revoke(lease).await) };
-    join(&driver.runtime, pin!(put), pin!(revoke));
 }

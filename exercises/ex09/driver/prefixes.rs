@@ -2,7 +2,7 @@
 
 use super::{Driver, keys};
 use ex09::{GetOptions, KeyValue, SortOrder};
-use ex09_protocol::{Entry, Moment, Order, Query};
+use ex09_protocol::{Moment, Order};
 
 /// Returns the entries in the submission's order, or none on an error.
 pub(super) fn read_entries(driver: &Driver, prefix: &str, options: GetOptions) -> Vec<KeyValue> {
@@ -78,15 +78,4 @@ pub(super) fn keys_only(driver: &Driver, prefix: &str) -> Vec<(String, Vec<u8>)>
         ..prefix_options()
     };
     keys::to_pairs(read_entries(driver, prefix, options))
-}
-
-pub(super) fn query(driver: &Driver, key: &str, query: &Query) -> Vec<Entry> {
-    let options = GetOptions {
-        prefix: query.prefix,
-        revision: driver.handles.revision(query.at),
-        limit: query.limit,
-        keys_only: query.keys_only,
-        sort_order: sort_order(query.order),
-    };
-    keys::to_entries(driver, read_entries(driver, key, options))
 }

@@ -165,12 +165,6 @@ pub(super) fn register_checked(driver: &mut Driver, slot: Slot, checks: Vec<Prob
     for check in checks {
         health_checks.push(match check {
             Probe::Ttl => long_ttl_check(),
-            Probe::HttpHead(server, expected_status) => HealthCheckDef::Http {
-                url: format!("http://{}/v1/Ready?full=1", driver.servers.address(server)),
-                method: "HEAD".to_owned(),
-                expected_status,
-                timeout,
-            },
             Probe::Tcp(server) => HealthCheckDef::Tcp {
                 address: driver.servers.address(server),
                 timeout,
@@ -186,24 +180,33 @@ pub(super) fn register_checked(driver: &mut Driver, slot: Slot, checks: Vec<Prob
     register_with(driver, slot, Service::checked(slot), health_checks)
 }
 
-/// Returns whether the filter for `status` finds the checked service of `slot`.
-fn is_found(driver: &Driver, slot: Slot, status: Option<ServiceStatus>) -> bool {
-    let service = Service::checked(slot);
-    filtered(driver, &service.name, &service.namespace, &[], status).contains(&service.id)
+/// Returns whether the filter for `status` finds the checked service of `slot` with that status.
+fn is_found(driver: &Driver, slot: Slot, status: ServiceStatus) -> bool {
+    let Service {
+        id, name, namespace, ..
+    } = Service::checked(slot);
+    let answer = driver.wait(
+        driver
+            .registry
+            .discover_with_filters(&name, &namespace, &[], Some(status)),
+    );
+    let services = answer.unwrap_or_default();
+    services
+        .iter()
+        .any(|service| service.id == id && service.status == status)
 }
 
 /// Waits until the service of `slot` has one of the `wanted` statuses. Returns `false` if the
 /// service is not registered, or polling gives up.
 pub(super) fn becomes(driver: &mut Driver, slot: Slot, wanted: &[Status]) -> bool {
-    let is_registered = driver.handles.granted(slot).is_some() && is_found(driver, slot, None);
-    if !is_registered {
+    if driver.handles.granted(slot).is_none() {
         return false;
     }
 
     // Poll longer than usual, because a registry may require several failed probes.
     for _ in 0..2 * max_polls() {
         for status in wanted {
-            if is_found(driver, slot, Some(to_service_status(*status))) {
+            if is_found(driver, slot, to_service_status(*status)) {
                 return true;
             }
         }

@@ -1,7 +1,7 @@
 //! Runs transactions with lists of operations.
 
 use ex09::{Compare, GetOptions, PutOptions, SortOrder, Transaction, TxnOp, TxnOpResponse, TxnResponse};
-use ex09_protocol::{Done, Entry, ErrorKind, KeyRange, NO_LEASE, Operation, specified_operations};
+use ex09_protocol::{Done, ErrorKind, KeyRange, NO_LEASE, Operation, specified_operations};
 
 use super::prefixes::prefix_options;
 use super::{Driver, keys, leases};
@@ -60,6 +60,7 @@ fn to_branch(driver: &Driver, operations: Vec<Operation>) -> Vec<TxnOp> {
                 branch.push(put_with(&key, vec![1], leases::leased(lease)));
             }
             Operation::Get(key) => branch.push(get_operation(&key)),
+            Operation::GetAbsent => branch.push(get_operation("absent")),
             Operation::GetPrefix(prefix) => {
                 let mut options = prefix_options();
                 options.sort_order = SortOrder::Ascend;
@@ -80,7 +81,6 @@ fn to_branch(driver: &Driver, operations: Vec<Operation>) -> Vec<TxnOp> {
 /// Reduces the response of an operation to the values read, or the number of deleted keys.
 fn to_done(response: TxnOpResponse) -> Done {
     match response {
-        TxnOpResponse::Put(_) => Done::Put,
         TxnOpResponse::Delete(deletion) => Done::Deleted(deletion.deleted),
         TxnOpResponse::Get(found) => {
             let mut values = Vec::new();
@@ -89,6 +89,7 @@ fn to_done(response: TxnOpResponse) -> Done {
             }
             Done::Got(values)
         }
+        _ => Done::Put,
     }
 }
 
@@ -151,57 +152,4 @@ pub(super) fn change_then_read_past(driver: &mut Driver, key: String, delete: bo
         values.push(String::from_utf8_lossy(&kv.value).into_owned());
     }
     Ok(values)
-}
-
-/// Runs `operations`, followed by a write with an unknown lease. Returns whether the transaction
-/// fails.
-pub(super) fn commit_refused(driver: &Driver, operations: Vec<Operation>) -> bool {
-    let mut branch = to_branch(driver, operations);
-    branch.push(put_with("/refused", Vec::new(), leases::leased(NO_LEASE)));
-    run(driver, transaction(Vec::new(), branch)).is_err()
-}
-
-/// Returns operations that use `prev_kv`, `ignore_value`, `limit`, `keys_only` and `sort_order`.
-fn operations_with_options() -> Vec<TxnOp> {
-    let with_prev_kv = PutOptions {
-        prev_kv: true,
-        ..PutOptions::default()
-    };
-    let unless_unchanged = PutOptions {
-        ignore_value: true,
-        ..PutOptions::default()
-    };
-    let last_two_keys = GetOptions {
-        limit: Some(2),
-        keys_only: true,
-        sort_order: SortOrder::Descend,
-        ..prefix_options()
-    };
-
-    vec![
-        put_with("/1", vec![9], with_prev_kv),
-        put_with("/2", vec![2], unless_unchanged),
-        delete_operation(KeyRange::key("/3")),
-        get_with("/", last_two_keys),
-    ]
-}
-
-/// Runs [`operations_with_options`], and returns the entries that the operations asked for.
-pub(super) fn commit_with_options(driver: &mut Driver) -> Vec<Entry> {
-    let Ok(answer) = run(driver, transaction(Vec::new(), operations_with_options())) else {
-        return Vec::new();
-    };
-    driver.handles.revisions.push(answer.revision);
-
-    let mut kvs = Vec::new();
-    for (index, response) in answer.responses.into_iter().enumerate() {
-        match response {
-            // Only the first write asks for `prev_kv`.
-            TxnOpResponse::Put(put) if index == 0 => kvs.extend(put.prev_kv),
-            TxnOpResponse::Put(_) => {}
-            TxnOpResponse::Delete(deletion) => kvs.extend(deletion.prev_kvs),
-            TxnOpResponse::Get(found) => kvs.extend(found.kvs),
-        }
-    }
-    keys::to_entries(driver, kvs)
 }

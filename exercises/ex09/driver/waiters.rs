@@ -18,7 +18,7 @@ enum Output {
 async fn read_until(mut watch: Watch, awaited: Event) -> End {
     while let Some(response) = watch.handle.next().await {
         for event in &response.events {
-            if events::to_event(event) == awaited {
+            if events::to_event(event).as_ref() == Some(&awaited) {
                 return End::Complete;
             }
         }

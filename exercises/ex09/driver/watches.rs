@@ -1,9 +1,7 @@
 //! Starts and ends watches.
 
-use std::pin::pin;
-
-use ex09::{PutOptions, RegistryConfig, RegistryError, WatchFilter, WatchHandle, WatchOptions};
-use ex09_protocol::{ErrorKind, InRuntime, KeyRange, Moment, Slot, Wanted, join};
+use ex09::{RegistryConfig, RegistryError, WatchFilter, WatchHandle, WatchOptions};
+use ex09_protocol::{ErrorKind, InRuntime, KeyRange, Moment, Slot, Wanted};
 use runner::polling::{INTERVAL, give_up, max_polls};
 
 use super::{Driver, Watch, keys};
@@ -84,27 +82,6 @@ pub(super) fn watch(driver: &mut Driver, slot: Slot, range: KeyRange, start_revi
     start(driver, slot, range, options, Wanted::All)
 }
 
-/// Watches `key` from below the compaction. Returns whether that gives `RevisionCompacted`, or
-/// `true` if no revision is compacted.
-pub(super) fn watch_compacted(driver: &Driver, key: &str, choice: Moment) -> bool {
-    let Some(compacted) = driver.handles.compacted_revision(choice) else {
-        return true;
-    };
-
-    let options = watch_options(&KeyRange::key(key), Some(compacted.requested));
-    driver.wait(async {
-        let answer = driver.registry.watch(key, options).await;
-        matches!(answer, Err(RegistryError::RevisionCompacted { .. }))
-    })
-}
-
-/// Watches `key` from exactly the compacted revision, which the registry may refuse.
-pub(super) fn watch_from_compaction(driver: &mut Driver, slot: Slot, key: &str) {
-    if let Some(compacted) = driver.handles.compacted_revision(0) {
-        let _ = watch(driver, slot, KeyRange::key(key), Some(compacted.compact));
-    }
-}
-
 /// Watches the `wanted` events of a prefix. A watch that starts `from` a moment also sets
 /// `prev_kv`.
 pub(super) fn watch_filtered(
@@ -160,44 +137,4 @@ pub(super) fn cancel(driver: &mut Driver, slot: Slot) {
 
 pub(super) fn abandon(driver: &mut Driver, slot: Slot) {
     drop(take(driver, slot));
-}
-
-/// Returns whether a watch that filters out both kinds of event delivers a write or a deletion.
-pub(super) fn watch_nothing(driver: &Driver) -> bool {
-    let range = KeyRange::key("/a");
-    let mut options = watch_options(&range, None);
-    options.filters = vec![WatchFilter::NoPut, WatchFilter::NoDelete];
-    let Ok(mut handle) = driver.wait(driver.registry.watch(&range.key, options)) else {
-        return false;
-    };
-
-    keys::put(driver, &range.key, 0);
-    keys::delete(driver, &range);
-
-    driver.wait(async move {
-        match tokio::time::timeout(INTERVAL, handle.next()).await {
-            Ok(Some(response)) => !response.events.is_empty(),
-            Ok(None) | Err(_) => false,
-        }
-    })
-}
-
-/// Watches `key` from the first moment. Four writes of the key run whenever `watch` suspends.
-pub(super) fn watch_during_puts(driver: &mut Driver, slot: Slot, key: String) -> Started {
-    let range = KeyRange::key(&key);
-    let first_revision = driver.handles.revision(1).ok_or(ErrorKind::Other)?;
-    let options = watch_options(&range, Some(first_revision));
-
-    let mut handle = None;
-    let watch = async { handle = driver.registry.watch(&key, options).await.ok() };
-    let puts = async {
-        for value in 1..=4 {
-            let _ = driver.registry.put(&key, vec![value], PutOptions::default()).await;
-            tokio::task::yield_now().await;
-        }
-    };
-    join(&driver.runtime, pin!(watch), pin!(puts));
-
-    keep(driver, slot, handle.ok_or(ErrorKind::Other)?, range, Wanted::All);
-    Ok(())
 }

@@ -4,8 +4,8 @@ use ex09_protocol::Action::{
     self, Compact, Create, Delete, DeleteAll, Deregister, Discover, Get, GetAll, GetBoth, GetPast, KeepAlive, Put,
     PutLeased, Register, Revoke, Swap, TxnLeased, Watch,
 };
-use ex09_protocol::{Reply, Response, Script, Service, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
+use ex09_protocol::{Operation, Response, Script, Service, Step, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::prelude::*;
 use runner::Protocol;
 use runner::schedule::Schedule;
@@ -63,13 +63,15 @@ pub fn concurrent_operations_are_linearizable(property: &mut PropertyRunner<Scri
         [Swap(1), GetBoth],
         [Swap(1), DeleteAll],
         [DeleteAll, GetAll],
+        [Delete, Delete],
+        [Create(1), Create(2)],
+        [Swap(1), Swap(2)],
     ];
     let mut scripts = Vec::from(conflicts.map(|pair| racing(&[], pair, &after)));
 
     let second_version = [write("/x".into(), 1)];
     scripts.push(racing(&second_version, [Compact, Put(2)], &after));
     scripts.extend(lease_races(&after));
-    scripts.extend(service_races());
 
     if refusals_return(property) {
         scripts.push(racing(&[grant(L0, ONE_HOUR)], [PutLeased, Revoke], &after));
@@ -82,7 +84,11 @@ pub fn concurrent_operations_are_linearizable(property: &mut PropertyRunner<Scri
         scripts.push(racing(&second_version, [Compact, GetPast], &after));
     }
 
-    let simple = [write("/x".into(), 0), get("/x".into())];
+    let simple = [
+        write("/x".into(), 0),
+        commit(vec![Operation::Put("/x".into(), 1)]),
+        get("/x".into()),
+    ];
     let verdict = require_progress(property, &simple, "R12: a write takes effect before its response.");
     verdict.and_then(|| property.atomic_by(scripts, outcome))
 }
@@ -98,44 +104,23 @@ fn lease_races(after: &[Step]) -> Vec<Vec<Step>> {
     ]
 }
 
-/// Returns races in which a service could be lost, found twice, or found missing while replaced.
-fn service_races() -> Vec<Vec<Step>> {
+/// R12: a service is neither lost, found twice nor briefly missing when calls on it are concurrent.
+pub fn concurrent_registrations_are_linearizable(property: &mut PropertyRunner<Script>) -> Verdict {
     let service = Service::raced(0);
     let after = [instances(service.name.clone(), service.namespace.clone())];
     let registered = [register(L0, service)];
-    vec![
+    let scripts = vec![
         racing(&[], [Register(1), Register(2)], &after),
         racing(&registered, [Register(1), Discover], &after),
         racing(&registered, [Register(1), Deregister], &after),
-    ]
-}
-
-/// R12: of two concurrent compare-and-swap transactions on the same state, exactly one succeeds.
-pub fn one_of_two_concurrent_compare_and_swaps_succeeds(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = vec![
-        racing(&[], [Swap(1), Swap(2)], &[]),
-        racing(&[], [Create(1), Create(2)], &[]),
     ];
-    property.races(scripts, has_one_winner)
+
+    let simple = [registered, after].concat();
+    let verdict = require_progress(property, &simple, "R11: a registered service is discovered.");
+    verdict.and_then(|| property.atomic_by(scripts, outcome))
 }
 
-/// The property that one of two racing transactions succeeds. If the two overlap, both may be
-/// refused, which loses nothing.
-fn has_one_winner(case: &Case<'_, Script>) -> Result<(), Violation> {
-    for (at, _, response) in case.steps() {
-        let Response::race(raced) = response else { continue };
-
-        let winners = raced.results.iter().filter(|reply| **reply == Reply::Done).count();
-        let are_both_refused_under_contention = winners == 0 && !raced.is_sequential();
-        ensure!(
-            winners == 1 || are_both_refused_under_contention,
-            Violation::new(at, "one transaction succeeds", format!("{winners} succeed"))
-        );
-    }
-    Ok(())
-}
-
-/// R12, R8: a watch delivers the commits of concurrent writers once each, in the order of
+/// R12: a watch delivers the commits of concurrent writers once each, in the order of
 /// revisions, even if it is created during a commit.
 pub fn concurrent_commits_are_delivered_in_order(property: &mut PropertyRunner<Script>) -> Verdict {
     let watching = [watch(W0, "/x".into())];

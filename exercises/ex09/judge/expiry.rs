@@ -11,7 +11,7 @@ use runner::Protocol;
 
 use crate::judge::generators::key;
 use crate::judge::safety::{is_refusal, read_all, read_all_at, refusals, require_progress, safe};
-use crate::judge::{L0, L1, L2, L3, ONE_HOUR, PAUSE_MS, SHORT_MS, W0, W1, W2, W3};
+use crate::judge::{L0, L1, L2, L3, ONE_HOUR, SHORT_MS, W0, W1, W2, W3};
 
 /// A short lease that is neither renewed nor revoked.
 const EARLY: Slot = L0;
@@ -168,7 +168,7 @@ pub fn lease_expiry_deletes_its_keys(property: &mut PropertyRunner<Script>) -> V
     })
 }
 
-/// R10, R8: watchers receive a `Delete` for each key of an expired lease, and the expiry is a
+/// R10: watchers receive a `Delete` for each key of an expired lease, and the expiry is a
 /// commit in the history.
 pub fn lease_expiry_sends_delete_events(property: &mut PropertyRunner<Script>) -> Verdict {
     let rule = "R10: watchers receive a `Delete` for each key of an expired lease.";
@@ -181,15 +181,24 @@ pub fn lease_expiry_sends_delete_events(property: &mut PropertyRunner<Script>) -
     verdict.and_then(|| property.tolerating_panics(&refusals(), |property| property.forall(watched, safe(rule))))
 }
 
-/// R10, R8: watchers learn of an expiry even if nothing else calls the registry.
+/// R10: watchers learn of an expiry even if nothing else calls the registry.
 pub fn lease_expiry_happens_without_further_calls(property: &mut PropertyRunner<Script>) -> Verdict {
     let rule = "R10: watchers learn of an expiry even if nothing else calls the registry.";
-    property.cases(1).forall(key().prop_map(two_idle_expiries), safe(rule))
+    let scripts =
+        |pauses| (key(), 0..150_u16, pauses).prop_map(|(key, idle, pause)| two_idle_expiries(key, idle, pause));
+
+    // A task that looks for new leases each second sees the later deadline only in a long pause.
+    let verdict = property.cases(1).forall(scripts(5..150_u16).no_shrink(), safe(rule));
+    verdict.and_then(|| {
+        property
+            .cases(1)
+            .forall(scripts(1050..1300_u16).no_shrink(), safe(rule))
+    })
 }
 
 /// Returns a script in which two watches wait for the expiry of `key`, twice. The second lease
-/// starts after the registry was idle, while the registry waits for a later deadline.
-fn two_idle_expiries(key: String) -> Vec<Step> {
+/// starts after the registry had no lease for `idle_ms`, and only a long lease for `pause_ms`.
+fn two_idle_expiries(key: String, idle_ms: u16, pause_ms: u16) -> Vec<Step> {
     /// If each renewal added its duration to the deadline, this many would outlast the wait.
     const RENEWALS: u8 = 200;
 
@@ -202,7 +211,7 @@ fn two_idle_expiries(key: String) -> Vec<Step> {
         put_leased(key.clone(), 1, EARLY),
         await_event(vec![W0, W1], deletion.clone(), None),
     ];
-    let idling = vec![sleep(PAUSE_MS), grant(LASTING, ONE_HOUR), sleep(PAUSE_MS)];
+    let idling = vec![sleep(idle_ms), grant(LASTING, ONE_HOUR), sleep(pause_ms)];
     let second_expiry = vec![
         watch(W2, key.clone()),
         watch(W3, key.clone()),
@@ -217,7 +226,7 @@ fn two_idle_expiries(key: String) -> Vec<Step> {
 
 /// R10: a lease that is renewed in time lasts longer than it was granted for.
 pub fn keepalive_prevents_lease_expiry(property: &mut PropertyRunner<Script>) -> Verdict {
-    const LEASE_MS: u16 = 700;
+    const LEASE_MS: u16 = 1000;
     const PERIOD_MS: u16 = LEASE_MS / 4;
     /// Enough renewals to outlast two durations of the lease.
     const RENEWALS: usize = 9;

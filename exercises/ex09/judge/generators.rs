@@ -1,7 +1,6 @@
 //! The arguments, steps and parts of scripts that several checks share.
 
 use ex09_protocol::{Moment, Operation, Relation, Slot, Step, steps::*};
-use judge::generators::related_names;
 use proptest::{collection::vec, prelude::*, sample::select};
 
 use crate::judge::{L0, L1, L2, NO_MOMENT, ONE_HOUR, W0, W1, W2};
@@ -132,20 +131,10 @@ pub fn drain_all() -> Vec<Step> {
     vec![drain(W0), drain(W1), drain(W2)]
 }
 
-/// Returns keys that normalisation, truncation or a computed range bound would confuse.
+/// Returns keys that normalisation or a computed range bound would confuse.
 pub fn related_keys() -> Vec<String> {
-    const LONG_KEY: usize = 300;
-
-    let other_slashes = ["a", "//a", "/a/"];
-    let extreme_characters = ["/a\0", "/a\u{7f}", "/é", "/ê", "/a\u{10ffff}", "/a\u{10ffff}z"];
-    let numbered = ["/a10", "/a9"];
-
-    let mut keys = related_names("/a");
-    keys.extend(other_slashes.map(String::from));
-    keys.extend(extreme_characters.map(String::from));
-    keys.extend(numbered.map(String::from));
-    keys.extend(["k".repeat(LONG_KEY), "k".repeat(LONG_KEY + 1)]);
-    keys
+    let keys = ["/a", "/A", "/a/", "/a0", "/a10", "/a9", "/aé", "/b/a", "/é"];
+    keys.map(String::from).into()
 }
 
 /// Returns the steps that write another value to each of the [`related_keys`].

@@ -150,6 +150,12 @@ impl Model {
         Some(self.recorded[wrapped])
     }
 
+    /// Returns whether `revision` changed exactly one key. A call that changes several keys may
+    /// take a revision for each key.
+    fn is_single_change(&self, revision: Recorded) -> bool {
+        revision.is_commit && self.log[revision.commits - 1].len() == 1
+    }
+
     /// Adds a write to the commit in progress.
     fn put(&mut self, key: &str, value: Vec<u8>, lease: Option<LeaseIndex>) {
         self.pending.push(Event::Put(key.to_owned(), value.clone()));

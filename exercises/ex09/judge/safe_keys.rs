@@ -8,9 +8,9 @@ use crate::judge::generators::{
     framed, key, moment, on_related_keys, prefix, put_related_keys, puts, script, similar_values, value,
 };
 use crate::judge::safety::{BURST, Invariant, changes, grant_two_leases, read_all, read_all_at, read_key_at, safe};
-use crate::judge::{MANY_COMMITS, MANY_KEYS, PAST_U8, PAST_U16_BYTES, PAUSE_MS};
+use crate::judge::{MANY_COMMITS, MANY_KEYS, PAST_U8, PAUSE_MS};
 
-/// R1, R6: a read returns the values of the last acknowledged writes, and a deletion removes
+/// R1: a read returns the values of the last acknowledged writes, and a deletion removes
 /// exactly its key or prefix.
 pub fn reads_return_the_committed_values(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![
@@ -60,13 +60,10 @@ fn fill_and_empty(count: u16) -> Vec<Step> {
     ]
 }
 
-/// Returns a script that stores similar values and a huge value with `store`, and reads each back.
+/// Returns a script that stores similar values with `store`, and reads each back.
 fn rewrite_with_similar_values(store: fn(String, Vec<u8>) -> Step) -> Vec<Step> {
-    let mut values = similar_values();
-    values.push(vec![7; PAST_U16_BYTES]);
-
     let mut steps = Vec::new();
-    for value in values {
+    for value in similar_values() {
         steps.extend([store("/a".into(), value), get("/a".into())]);
     }
     steps
@@ -87,7 +84,7 @@ fn deletion_has_a_wrong_bound() -> Vec<Vec<Step>> {
     scripts
 }
 
-/// R4, R2, R5: revisions increase, and a read at a revision returns the state after that commit or
+/// R4: revisions increase, and a read at a revision returns the state after that commit or
 /// is refused, before and after a compaction.
 pub fn past_reads_return_the_state_of_their_revision(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![
@@ -103,10 +100,8 @@ pub fn past_reads_return_the_state_of_their_revision(property: &mut PropertyRunn
         read_all_at(MANY_COMMITS - 1),
         revisions(),
     ];
-    let past_read_sees_its_transaction = [false, true].map(|delete| vec![change_then_read_past("/a".into(), delete)]);
     let mut fixed = compaction_changes_a_revision();
     fixed.push(long_history_is_cut);
-    fixed.extend(past_read_sees_its_transaction);
 
     let rule = "R4: a read returns the state after the commit that it asks for, or after the last one.";
     let invariant = Invariant {

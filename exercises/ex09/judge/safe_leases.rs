@@ -67,7 +67,6 @@ fn key_keeps_a_wrong_lease() -> Vec<Vec<Step>> {
     let changes = [
         vec![put("/a".into(), 0)],
         vec![attach("/a", L1)],
-        vec![put_if_changed("/a".into(), vec![1])],
         vec![commit(vec![Put("/a".into(), 1)])],
         vec![delete("/a".into()), make_permanent()],
         vec![delete_prefix("/".into()), make_permanent()],

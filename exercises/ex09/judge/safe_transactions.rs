@@ -1,14 +1,14 @@
 //! The critical check of transactions.
 
-use ex09_protocol::Operation::{Delete, GetPrefix, GetPrefixAt, Put, PutLeased};
+use ex09_protocol::Operation::{Delete, GetAbsent, GetPrefix, GetPrefixAt, Put, PutLeased};
 use ex09_protocol::{Relation, Script, Step, steps::*};
 use judge::{PropertyRunner, Verdict};
 use proptest::{collection::vec, prelude::*};
 
-use crate::judge::comparisons::inexact_comparisons;
-use crate::judge::generators::{framed, hot_key, leased_puts, moment, moment_or_zero, relation, value, writes};
+use crate::judge::generators::{
+    RELATIONS, framed, hot_key, leased_puts, moment, moment_or_zero, relation, similar_values, value, writes,
+};
 use crate::judge::safety::{Invariant, fallible_transactions, grant_two_leases, read_all};
-use crate::judge::transactions::many_puts;
 use crate::judge::{L0, L1};
 
 /// R7: a transaction runs the branch that its comparisons select, entirely or not at all.
@@ -23,6 +23,9 @@ pub fn transactions_apply_the_right_branch_or_nothing(property: &mut PropertyRun
     let part = prop_oneof![4 => change.prop_map(|step| vec![step]), 4 => comparisons(), 1 => Just(read_state())];
     let scripts = vec(part, 10..20).prop_map(|parts| parts.concat());
 
+    let mut fixed = branch_is_applied_in_part();
+    fixed.extend(similar_values().into_iter().map(values_are_not_compared_bytewise));
+
     let invariant = Invariant {
         rule: "R7: a transaction runs the branch that its comparisons select, entirely or not at all.",
         simple: vec![
@@ -31,7 +34,7 @@ pub fn transactions_apply_the_right_branch_or_nothing(property: &mut PropertyRun
             if_modified("/a".into(), Relation::Equal, 1),
         ],
         histories: framed(grant_two_leases(), scripts.boxed(), read_state()),
-        fixed: [inexact_comparisons(), branch_is_applied_in_part()].concat(),
+        fixed,
     };
     invariant.check(property)
 }
@@ -54,7 +57,6 @@ fn comparisons() -> BoxedStrategy<Vec<Step>> {
         (hot_key(), relation(), value()).prop_map(|(key, relation, given)| vec![if_value(key, relation, vec![given])]);
 
     let of_lease = (hot_key(), L0..=L1).prop_map(|(key, slot)| vec![if_lease(key, slot)]);
-    let of_permanence = hot_key().prop_map(|key| vec![if_permanent(key)]);
 
     let of_two_versions = (0..2_u8, 0..2_u8).prop_map(|(first, second)| {
         let versions = vec![("/a".into(), first), ("/b".into(), second)];
@@ -66,14 +68,12 @@ fn comparisons() -> BoxedStrategy<Vec<Step>> {
         of_modification,
         of_value,
         of_lease,
-        of_permanence,
         of_two_versions
     ]
     .boxed()
 }
 
-/// Returns scripts whose transaction reads its own writes, fails half-way or is long, in either
-/// branch.
+/// Returns scripts whose transaction reads its own writes or fails half-way, in either branch.
 fn branch_is_applied_in_part() -> Vec<Vec<Step>> {
     let reads_its_writes = vec![
         Put("/b".into(), 7),
@@ -85,6 +85,8 @@ fn branch_is_applied_in_part() -> Vec<Vec<Step>> {
     let mut uses_an_unknown_lease = reads_its_writes.clone();
     uses_an_unknown_lease.extend([PutLeased("/c".into(), L0), Put("/d".into(), 1)]);
 
+    let mut reads_an_absent_key = reads_its_writes.clone();
+    reads_an_absent_key.push(GetAbsent);
     let mut reads_a_compacted_revision = reads_its_writes.clone();
     reads_a_compacted_revision.push(GetPrefixAt("/a".into(), 1));
 
@@ -93,7 +95,7 @@ fn branch_is_applied_in_part() -> Vec<Vec<Step>> {
         reads_its_writes,
         uses_an_unknown_lease,
         reads_a_compacted_revision,
-        many_puts(),
+        reads_an_absent_key,
     ] {
         for holds in [true, false] {
             let transaction = branch(holds, operations.clone(), operations.clone());
@@ -101,4 +103,15 @@ fn branch_is_applied_in_part() -> Vec<Vec<Step>> {
         }
     }
     scripts
+}
+
+/// Returns a script that compares the value `stored` with each similar value, in each relation.
+fn values_are_not_compared_bytewise(stored: Vec<u8>) -> Vec<Step> {
+    let mut steps = vec![put_bytes("/a".into(), stored)];
+    for given in similar_values() {
+        for relation in RELATIONS {
+            steps.push(if_value("/a".into(), relation, given.clone()));
+        }
+    }
+    steps
 }

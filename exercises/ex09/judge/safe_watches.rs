@@ -9,13 +9,12 @@ use crate::judge::generators::{
     drain_all, key, key_watches, moment, prefix, prefix_watches, put_related_keys, script, slot,
 };
 use crate::judge::safety::{BURST, Invariant, changes, grant_two_leases, makes_progress, safe};
-use crate::judge::watch_limits::full_buffer_drops_events;
 use crate::judge::{DEFAULT_BUFFER, L0, MANY_COMMITS, ONE_HOUR, PAST_U8, W0, W1, W2};
 
 /// The number of generated scripts with waiting watches, each of which sleeps for about 10 ms.
 const WAITING_CASES: u32 = 12;
 
-/// R8, R9: a watch delivers the events of its keys once each and in order, or ends. It never skips
+/// R8: a watch delivers the events of its keys once each and in order, or ends. It never skips
 /// an event, even if it lags or starts in the past.
 pub fn watches_never_skip_or_repeat_events(property: &mut PropertyRunner<Script>) -> Verdict {
     let rule = "R8: a watch delivers each event of its keys once and in order.";
@@ -134,6 +133,7 @@ fn replay_loses_events() -> Vec<Vec<Step>> {
         drain(W0),
     ];
     let commit_is_replayed_in_part = vec![
+        write("/c".into(), 0),
         commit(vec![Put("/a".into(), 1), Put("/b".into(), 2)]),
         watch_all_from(1),
         drain(W0),
@@ -204,4 +204,19 @@ fn ended_watch_ends_another() -> [Vec<Step>; 2] {
             drain(W1),
         ]
     })
+}
+
+/// Returns scripts in which two watches overflow a tiny buffer, and a buffer of the default size.
+fn full_buffer_drops_events() -> Vec<Vec<Step>> {
+    let overflow = |buffer, writes| {
+        vec![
+            limit_buffer(buffer),
+            watch(W0, "/a".into()),
+            watch(W1, "/a".into()),
+            rewrite("/a".into(), writes),
+            drain(W0),
+            drain(W1),
+        ]
+    };
+    vec![overflow(2, 10), overflow(DEFAULT_BUFFER, MANY_COMMITS)]
 }

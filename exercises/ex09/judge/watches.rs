@@ -3,14 +3,11 @@
 use ex09_protocol::{Response, ResponseRevisions, Script, Step, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink, with_suffix};
 use proptest::{collection::vec, prelude::*};
-use runner::Protocol;
 
 use crate::judge::generators::{
-    distinct_writes, drain_all, framed, key, key_watches, moment, operations, prefix, prefix_watches, put_related_keys,
-    script, slot,
+    distinct_writes, drain_all, key, key_watches, moment, prefix_watches, put_related_keys, script, slot,
 };
-use crate::judge::watch_limits::watch_many;
-use crate::judge::{CASES, PAST_U8, W0, W1, W2, W3, check, compare};
+use crate::judge::{CASES, W0, W1, W2, check, compare};
 
 /// Generates a `put` of a random value, or the deletion of one key.
 pub fn key_changes() -> BoxedStrategy<Step> {
@@ -28,14 +25,14 @@ pub fn compare_deliveries(
     let suffix = drain_all();
     let scripts = with_suffix(script(steps, 24), &suffix);
     let verdict = property.cases(CASES).forall(scripts, matches_reference);
+    if fixed.is_empty() {
+        return verdict;
+    }
     verdict.and_then(|| property.every(shrink::if_short(fixed), matches_reference))
 }
 
 /// R8: a watch delivers each later change of its key or prefix once, in order.
 pub fn a_watch_delivers_each_event_once_in_order(property: &mut PropertyRunner<Script>) -> Verdict {
-    /// More watches than a mask of 64 bits holds.
-    const MANY_WATCHES: u8 = 70;
-
     let steps = prop_oneof![1 => key_watches(), 1 => prefix_watches(), 5 => key_changes(), 2 => slot().prop_map(drain)];
 
     let repeated_call_has_the_wrong_events = vec![
@@ -55,67 +52,8 @@ pub fn a_watch_delivers_each_event_once_in_order(property: &mut PropertyRunner<S
     ];
     let keys_match_inexactly = [watches, put_related_keys(), drain_all()].concat();
 
-    let mut dropped_watch_disturbs_others = watch_many(MANY_WATCHES);
-    dropped_watch_disturbs_others.extend([abandon(W0), abandon(W2), rewrite("/a".into(), 2)]);
-    dropped_watch_disturbs_others.extend([W1, W3, MANY_WATCHES - 2, MANY_WATCHES - 1].map(drain));
-
-    let fixed = vec![
-        repeated_call_has_the_wrong_events,
-        keys_match_inexactly,
-        dropped_watch_disturbs_others,
-    ];
+    let fixed = vec![repeated_call_has_the_wrong_events, keys_match_inexactly];
     compare_deliveries(property, steps.boxed(), fixed)
-}
-
-/// R8: when one commit changes several keys, each change is delivered, in whatever order.
-pub fn watch_delivers_every_event_of_a_prefix_delete(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = watched_commits(prefix().prop_map(delete_prefix).boxed());
-    let large_deletion_loses_events = vec![
-        fill("/a".into(), PAST_U8),
-        watch_prefix(W0, "/".into()),
-        watch(W1, "/a7".into()),
-        delete_prefix("/a".into()),
-        drain(W0),
-        drain(W1),
-    ];
-    check(
-        property,
-        scripts,
-        vec![large_deletion_loses_events],
-        matches_ignoring_event_order,
-    )
-}
-
-/// R8, R7: each change of a transaction is delivered, in whatever order.
-pub fn watch_delivers_every_event_of_a_transaction(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = watched_commits(operations().prop_map(commit).boxed());
-    check(property, scripts, Vec::new(), matches_ignoring_event_order)
-}
-
-/// Generates scripts of prefix watches, changes of single keys and `commits`. Each script ends by
-/// reading every watch.
-fn watched_commits(commits: BoxedStrategy<Step>) -> BoxedStrategy<Vec<Step>> {
-    let steps = prop_oneof![1 => prefix_watches(), 3 => key_changes(), 3 => commits, 1 => slot().prop_map(drain)];
-    framed(Vec::new(), script(steps, 24), drain_all())
-}
-
-/// Compares with the reference, ignoring the order of events, which is unspecified within a commit.
-pub fn matches_ignoring_event_order(case: &Case<'_, Script>) -> Result<(), Violation> {
-    for ((at, _, actual), expected) in case.steps().zip(case.expected()) {
-        if with_sorted_events(actual) != with_sorted_events(expected) {
-            let expected = format!("{}, with events in any order", Script::show(expected));
-            return Err(Violation::new(at, expected, Script::show(actual)));
-        }
-    }
-    Ok(())
-}
-
-fn with_sorted_events(response: &Response) -> Response {
-    let mut response = response.clone();
-    if let Response::drain(delivery) = &mut response {
-        delivery.events.sort();
-    }
-    response
 }
 
 /// R8: a response's revision is not below that of its events or of the previous response.

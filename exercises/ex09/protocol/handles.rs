@@ -136,7 +136,7 @@ impl Handles {
     }
 
     /// Empties a slot.
-    pub fn forget(&mut self, slot: Slot) {
+    fn forget(&mut self, slot: Slot) {
         self.leases.retain(|(other, _)| *other != slot);
     }
 

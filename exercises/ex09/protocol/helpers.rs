@@ -1,7 +1,6 @@
 //! Driver helpers that do not use the submission. They are not generic, so they are compiled once.
 
 use std::collections::HashMap;
-use std::pin::Pin;
 
 use runner::aio::{Boxed, BoxedSend, Operation, Runtime};
 use runner::polling::{INTERVAL, give_up, max_polls};
@@ -53,11 +52,6 @@ pub fn run_writers(threads: &Runtime, writers: Vec<BoxedSend<Vec<u64>>>) -> Vec<
     }
     revisions.sort_unstable();
     revisions
-}
-
-/// Runs two operations on one thread. `second` starts when `first` suspends.
-pub fn join(runtime: &Runtime, first: Pin<&mut dyn Future<Output = ()>>, second: Pin<&mut dyn Future<Output = ()>>) {
-    runtime.block_on(async { tokio::join!(first, second) });
 }
 
 /// Polls `condition` while the runtime's tasks run. Returns `false` if polling gives up.

@@ -11,8 +11,6 @@ pub enum ErrorKind {
     KeyNotFound,
     /// `LeaseNotFound` or `LeaseExpired`.
     LeaseNotFound,
-    /// `RevisionCompacted`.
-    RevisionCompacted,
     /// `TooManyWatchers`.
     TooManyWatchers,
     /// `ServiceNotFound`.
@@ -28,29 +26,12 @@ pub struct Entry {
     pub key: String,
     /// The value.
     pub value: Vec<u8>,
-    /// The version.
-    pub version: u64,
     /// The commit of `create_revision`.
     pub created: Moment,
     /// The commit of `mod_revision`.
     pub modified: Moment,
     /// The lease.
     pub lease: Option<Slot>,
-}
-
-/// The options of a read.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Query {
-    /// Whether to read a prefix.
-    pub prefix: bool,
-    /// The commit to read at, or 0 for the present.
-    pub at: Moment,
-    /// The most keys to return.
-    pub limit: Option<usize>,
-    /// Whether to omit values.
-    pub keys_only: bool,
-    /// The order of the keys.
-    pub order: Order,
 }
 
 /// An order of keys.
@@ -85,6 +66,8 @@ pub enum Operation {
     PutGet(String, u8),
     /// Reads a key.
     Get(String),
+    /// Reads a key that no script writes, which may fail the transaction. Never omitted.
+    GetAbsent,
     /// Deletes a key.
     Delete(String),
     /// Deletes all keys that start with this.
@@ -179,7 +162,7 @@ pub fn specified_operations(operations: Vec<Operation>, exists: &dyn Fn(&str) ->
 
     for operation in operations {
         let range = match &operation {
-            Operation::GetPrefix(_) | Operation::GetPrefixAt(..) => {
+            Operation::GetAbsent | Operation::GetPrefix(_) | Operation::GetPrefixAt(..) => {
                 specified.push(operation);
                 continue;
             }

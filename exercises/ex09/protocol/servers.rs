@@ -103,7 +103,6 @@ async fn answer(mut stream: TcpStream, status: u16) -> io::Result<()> {
     let mut words = line.split(' ');
     let known = match (words.next(), words.next()) {
         (Some("GET"), Some(target)) => target.ends_with("/health"),
-        (Some("HEAD"), Some(target)) => target.ends_with("/v1/Ready?full=1"),
         _ => false,
     };
     let status = if known { status } else { 404 };

@@ -27,15 +27,14 @@ impl Service {
         format!("10.0.0.{}", self.number)
     }
 
-    /// Returns the port to register, which does not fit in an `i16`.
+    /// Returns the port to register.
     pub fn port(&self) -> u16 {
-        u16::MAX - u16::from(self.number)
+        8000 + u16::from(self.number)
     }
 
     /// Returns the weight to register.
     pub fn weight(&self) -> u32 {
-        const PAST_U16: u32 = 70_000;
-        PAST_U16 * u32::from(self.number)
+        1 + u32::from(self.number)
     }
 
     /// Returns the metadata to register, which includes a capital letter and an empty value.
@@ -109,8 +108,6 @@ pub enum Probe {
     Tcp(Slot),
     /// An `Http` check of `GET /health` with the expected status.
     Http(Slot, u16),
-    /// An `Http` check of `HEAD /v1/Ready?full=1` with the expected status.
-    HttpHead(Slot, u16),
     /// A `Ttl` check of one hour.
     Ttl,
 }

@@ -39,7 +39,6 @@ impl Model {
             }
             Step::if_value { key, relation, value } => satisfies(self.keys.get(key)?.value.cmp(value), *relation),
             Step::if_lease { key, slot } => self.keys.get(key)?.lease == self.lease(*slot),
-            Step::if_permanent { key } => self.keys.get(key)?.lease.is_none(),
             Step::if_all { versions } => {
                 let mut are_all_equal = true;
                 for (key, version) in versions {
@@ -49,7 +48,18 @@ impl Model {
             }
             _ => return None,
         };
-        Some(holds)
+
+        // A registry may give an absent key zeros, as etcd does, or no fields that could match.
+        let is_open = match step {
+            Step::if_version { key, relation, .. }
+            | Step::if_created { key, relation, .. }
+            | Step::if_modified { key, relation, .. } => {
+                !self.keys.contains_key(key) && (holds || *relation == Relation::NotEqual)
+            }
+            Step::if_all { versions } => holds && versions.iter().any(|(key, _)| !self.keys.contains_key(key)),
+            _ => false,
+        };
+        (!is_open).then_some(holds)
     }
 
     /// Notes the reported version of a key, which must differ from those of its earlier values.
@@ -82,8 +92,6 @@ impl Model {
     fn compare_version(&self, key: &str, version: u64) -> Option<Ordering> {
         match self.keys.get(key) {
             None => Some(0.cmp(&version)),
-            // Version 0 is how a client tests that a key is absent.
-            Some(_) if version == 0 => Some(Ordering::Greater),
             Some(record) => Some(record.version?.cmp(&version)),
         }
     }
@@ -95,7 +103,7 @@ impl Model {
         match self.recorded(moment) {
             None if exists => Some(Ordering::Greater),
             None => Some(Ordering::Equal),
-            Some(given) if !given.is_commit => None,
+            Some(given) if !self.is_single_change(given) => None,
             Some(given) if exists => Some(field?.cmp(&given.commits)),
             Some(_) => Some(Ordering::Less),
         }
@@ -110,7 +118,6 @@ fn reported_success(response: &Response) -> Option<bool> {
         | Response::if_modified(result)
         | Response::if_value(result)
         | Response::if_lease(result)
-        | Response::if_permanent(result)
         | Response::if_all(result) => result.ok(),
         _ => None,
     }

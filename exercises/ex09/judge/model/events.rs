@@ -71,7 +71,7 @@ impl Model {
     /// Adds a watch that starts at the moment `from`, or now if that moment was not recorded.
     fn start_watch(&mut self, slot: Slot, range: KeyRange, wanted: Wanted, from: Moment) {
         let next = match self.recorded(from) {
-            Some(start) if start.is_commit => Some(start.commits - 1),
+            Some(start) if self.is_single_change(start) => Some(start.commits - 1),
             Some(_) => None,
             None => Some(self.log.len()),
         };

@@ -29,11 +29,6 @@ impl Model {
                     None => Ok(()),
                 }
             }
-            // Scripts end with this step, so its writes need not be followed.
-            (_, Response::change_then_read_past(Ok(values))) if *values != ["old"] => Err(mismatch(
-                r#"["old"], the value at that revision"#,
-                format!("{values:?}"),
-            )),
             (_, Response::revisions(revisions)) => self.require_increasing(revisions),
             _ => Ok(()),
         }
@@ -69,7 +64,7 @@ impl Model {
 
     /// Returns the values of the keys in `range` at a moment, if they are known. The statement
     /// leaves a read of exactly the compacted revision open.
-    pub(super) fn past(&self, range: &KeyRange, moment: Moment) -> Option<Values> {
+    fn past(&self, range: &KeyRange, moment: Moment) -> Option<Values> {
         let commits = self.recorded(moment)?.commits;
         if self.compacted == Some(commits) || self.is_log_uncertain {
             return None;

@@ -1,6 +1,6 @@
 //! Follows the operations of transactions, and judges the values that they read.
 
-use ex09_protocol::{Done, KeyRange, Moment, Operation, Response, Step, specified_operations};
+use ex09_protocol::{Done, KeyRange, Operation, Response, Step, specified_operations};
 
 use super::reads::Values;
 use super::{Judged, Mismatch, Model, mismatch};
@@ -50,22 +50,12 @@ impl Model {
                 Operation::PutLeased(key, slot) => self.put_leased(&key, 1, slot)?,
                 Operation::Get(key) => reads.push(Some(self.present(&KeyRange::key(&key)))),
                 Operation::GetPrefix(prefix) => reads.push(Some(self.present(&KeyRange::prefix(&prefix)))),
-                Operation::GetPrefixAt(prefix, moment) => reads.push(self.uncompacted_past(&prefix, moment)),
+                Operation::GetPrefixAt(..) | Operation::GetAbsent => reads.push(None),
                 Operation::Delete(key) => self.delete(&KeyRange::key(&key)),
                 Operation::DeletePrefix(prefix) => self.delete(&KeyRange::prefix(&prefix)),
             }
         }
         Ok(reads)
-    }
-
-    /// Returns the values of a prefix at a moment after the compaction. An earlier moment has no
-    /// specified result: the statement does not say that such a read fails the transaction.
-    fn uncompacted_past(&self, prefix: &str, moment: Moment) -> ExpectedRead {
-        let commits = self.recorded(moment)?.commits;
-        if self.compacted.is_some_and(|compacted| commits <= compacted) {
-            return None;
-        }
-        self.past(&KeyRange::prefix(prefix), moment)
     }
 }
 

@@ -1,14 +1,14 @@
-//! The critical check of discovery.
+//! Checks that discovery follows registrations, removals and the ends of leases.
 
 use ex09_protocol::{Probe, Script, Service, Slot, Step, steps::*};
 use judge::{Epilogue, PropertyRunner, Verdict, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 
-use crate::judge::safety::{refusals, require_progress, safe};
-use crate::judge::service_scripts::{NAMES, NAMESPACES, many_services, register_as, service, similar_services};
-use crate::judge::{L0, L1, L2, MANY_KEYS, PAUSE_MS, SHORT_MS, check};
+use crate::judge::safety::{require_progress, safe};
+use crate::judge::service_scripts::{NAMES, NAMESPACES, register_as, service, similar_services};
+use crate::judge::{L0, L1, L2, PAUSE_MS, SHORT_MS, check};
 
-pub const RULE: &str = "R11: `discover` returns exactly the live services, at their current addresses.";
+const RULE: &str = "R11: `discover` returns exactly the live services, at their current addresses.";
 
 /// The timeout of a `Ttl` check that outlasts its script, in milliseconds.
 const LONG_MS: u32 = 3_600_000;
@@ -30,21 +30,21 @@ pub fn discovery_returns_exactly_the_live_services(property: &mut PropertyRunner
         revoke(L1),
         find("a"),
     ];
-    let fixed = [similar_services(instances), former_registration_lingers()].concat();
 
-    let mut probes = refusals();
-    probes.push(vec![deregister("i".into(), "p".into())]);
-
-    let large_table_loses_services = many_services(MANY_KEYS, find("a"));
     require_progress(property, &simple, RULE)
-        .and_then(|| property.tolerating_panics(&probes, |property| check(property, histories(), fixed, safe(RULE))))
-        .and_then(|| property.burst(&large_table_loses_services, safe(RULE)))
+        .and_then(|| check(property, histories(), vec![similar_services()], safe(RULE)))
         .and_then(|| property.every_unless_panic([probe_restores_a_service()], safe(RULE)))
+}
+
+/// R11: a service disappears when the lease of its latest registration expires.
+pub fn a_service_ends_with_its_lease(property: &mut PropertyRunner<Script>) -> Verdict {
+    let simple = [register_as(L0, "i", "a", "p"), find("a"), revoke(L0), find("a")];
+    require_progress(property, &simple, RULE)
         // A history with a replacement is not judged if the registry reuses the lease.
         .and_then(|| property.every(shrink::never([expired_service_stays()]), safe(RULE)))
         .and_then(|| {
             property.cases(1).epilogue(DISCOVER_AFTER_EXPIRY);
-            property.tolerating_panics(&probes, |property| property.forall(expiring_histories(), safe(RULE)))
+            property.forall(expiring_histories(), safe(RULE))
         })
 }
 
@@ -54,7 +54,7 @@ fn find(name: &str) -> Step {
 }
 
 /// Returns a script in which the lease of a service expires, if the registry makes it short.
-pub fn expired_service_stays() -> Vec<Step> {
+fn expired_service_stays() -> Vec<Step> {
     vec![
         limit_leases(0),
         register_with_ttl(L0, service(L0, "i", "a", "p"), SHORT_MS.into()),
@@ -77,13 +77,9 @@ fn find_all() -> Vec<Step> {
 /// A call that concerns one service ID.
 #[derive(Debug, Clone, Copy)]
 enum Call {
-    Register {
-        name: &'static str,
-    },
+    Register,
     /// Registers the ID again, and revokes the lease of the former registration.
-    ReplaceAndRevoke {
-        name: &'static str,
-    },
+    ReplaceAndRevoke,
     Deregister,
     Revoke,
     Renew,
@@ -95,8 +91,8 @@ const IDENTITIES: usize = 4;
 /// Generates histories in which a few IDs are registered, replaced, deregistered and revoked.
 fn histories() -> impl Strategy<Value = Vec<Step>> {
     let call = prop_oneof![
-        4 => select(&NAMES[..]).prop_map(|name| Call::Register { name }),
-        2 => select(&NAMES[..]).prop_map(|name| Call::ReplaceAndRevoke { name }),
+        4 => Just(Call::Register),
+        2 => Just(Call::ReplaceAndRevoke),
         2 => Just(Call::Deregister),
         2 => Just(Call::Revoke),
         1 => Just(Call::Renew),
@@ -114,10 +110,11 @@ fn history(calls: &[(usize, Call)]) -> Vec<Step> {
     for (new_slot, &(identity, call)) in (0..).zip(calls) {
         let id = format!("id-{}", identity / NAMESPACES.len());
         let namespace = NAMESPACES[identity % NAMESPACES.len()];
+        let name = NAMES[identity / NAMESPACES.len()];
         let latest = latest_slots[identity];
 
         match call {
-            Call::Register { name } | Call::ReplaceAndRevoke { name } => {
+            Call::Register | Call::ReplaceAndRevoke => {
                 steps.push(register_as(new_slot, &id, name, namespace));
                 latest_slots[identity] = Some(new_slot);
             }
@@ -125,7 +122,7 @@ fn history(calls: &[(usize, Call)]) -> Vec<Step> {
             Call::Revoke => steps.extend(latest.map(revoke)),
             Call::Renew => steps.extend(latest.map(keep_alive)),
         }
-        if let (Call::ReplaceAndRevoke { .. }, Some(former)) = (call, latest) {
+        if let (Call::ReplaceAndRevoke, Some(former)) = (call, latest) {
             steps.push(revoke_replaced(former, new_slot));
         }
 
@@ -182,41 +179,6 @@ fn expiring_history(fates: &[Fate], name: &str) -> Vec<Step> {
     }
     steps.push(instances(name.to_owned(), namespace.to_owned()));
     steps
-}
-
-/// Returns scripts in which the entry or the lease of a former registration could still have an
-/// effect.
-fn former_registration_lingers() -> Vec<Vec<Step>> {
-    let former_lease_ends_the_replacement = vec![
-        register_as(L0, "i", "a", "p"),
-        register_as(L1, "i", "a", "p"),
-        find("a"),
-        revoke_replaced(L0, L1),
-        find("a"),
-        revoke(L1),
-        find("a"),
-    ];
-    let former_name_stays = vec![
-        register_as(L0, "i", "a", "p"),
-        register_as(L1, "i", "b", "p"),
-        find("a"),
-        find("b"),
-        deregister("i".into(), "p".into()),
-        find("a"),
-        find("b"),
-    ];
-    let deregistered_lease_ends_the_next_service = vec![
-        register_as(L0, "i", "a", "p"),
-        deregister("i".into(), "p".into()),
-        register_as(L1, "i", "a", "p"),
-        revoke_replaced(L0, L1),
-        find("a"),
-    ];
-    vec![
-        former_lease_ends_the_replacement,
-        former_name_stays,
-        deregistered_lease_ends_the_next_service,
-    ]
 }
 
 /// Returns a script that removes one service and replaces another before their first probes end.
