@@ -1,409 +1,239 @@
 //! Executes protocol steps on the API of the exercise.
 //!
-//! In-memory clients run in virtual time, and network clients in real time.
-
-mod convert;
-mod dns;
-mod dns_response;
-mod dns_wire;
-mod http;
-mod name_server;
-mod races;
-mod remote;
-mod timeouts;
-mod unified;
-mod watches;
+//! A submission may keep one simulated server for all clients of a process. To keep scripts apart,
+//! every key, service name and ID contains [`STEM`], to which the driver adds the script's number.
 
 use std::cell::OnceCell;
 use std::net::IpAddr;
+use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::Duration;
 
-use ex29::{ConsulClient, EtcdClient, EtcdServiceRegistry, WatchStream};
-use ex29_protocol::{
-    Action, Answer, Backends, ConsulCall, Discovery, Downtime, Endpoint, EtcdCall, Event, Failure, Health, HttpRequest,
-    Instance, Lookup, Outcome, Records, ServerMode, Slot, System,
-};
+use ex29::{ConsulClient, ConsulServiceConfig, DnsServiceDiscovery, EtcdClient, EtcdServiceRegistry, HealthCheck};
+use ex29_protocol::{Discovery, Health, Instance, Srv};
 use runner::aio::{Flavor, Runtime};
-use runner::schedule::{Raced, Schedule};
 
-use convert::{consul_failure, etcd_failure, sorted};
+const STEM: &str = "web";
 
-/// The prefix of the keys of the script's registry.
-const REGISTRY_PREFIX: &str = "/svc";
-/// The domain of every DNS client.
-const DOMAIN: &str = "test";
-/// The time that a task gets to receive the events of its watch, in milliseconds.
-const DELIVERY_MS: u32 = 20;
+/// The number of scripts that this process has started.
+static SCRIPTS: AtomicU32 = AtomicU32::new(0);
 
 /// The clients of a script, created on first use.
 pub struct Driver {
-    runtime: Runtime,
     etcd: OnceCell<EtcdClient>,
     registry: OnceCell<EtcdServiceRegistry>,
     consul: OnceCell<ConsulClient>,
-    unified: OnceCell<unified::Discover>,
-    /// The ID of each lease that was granted.
-    leases: Vec<i64>,
-    /// Each watch that was started, or `None` once the watch is dropped.
-    watches: Vec<Option<WatchStream>>,
-    /// The events that each watching task has received.
-    inboxes: Vec<watches::Inbox>,
+    srv_records: Vec<(String, Srv)>,
+    addresses: Vec<(String, IpAddr)>,
+    /// [`STEM`] with the number of the script.
+    numbered_stem: String,
+    runtime: Runtime,
 }
 
 impl Default for Driver {
     fn default() -> Self {
+        let number = SCRIPTS.fetch_add(1, Ordering::Relaxed);
         Self {
-            runtime: Runtime::new(Flavor::Paused),
             etcd: OnceCell::new(),
             registry: OnceCell::new(),
             consul: OnceCell::new(),
-            unified: OnceCell::new(),
-            leases: Vec::new(),
-            watches: Vec::new(),
-            inboxes: Vec::new(),
+            srv_records: Vec::new(),
+            addresses: Vec::new(),
+            numbered_stem: format!("{STEM}{number:06}"),
+            runtime: Runtime::new(Flavor::CurrentThread),
         }
+    }
+}
+
+fn sorted<T: Ord>(mut items: Vec<T>) -> Vec<T> {
+    items.sort();
+    items
+}
+
+fn connect_to_etcd() -> EtcdClient {
+    EtcdClient::new(vec!["localhost:2379".to_owned()])
+}
+
+impl Driver {
+    /// Runs a call to its end. Constructors run here too, because they may spawn tasks.
+    fn wait<T>(&self, call: impl Future<Output = T>) -> T {
+        self.runtime.block_on(call)
+    }
+
+    fn numbered(&self, name: &str) -> String {
+        name.replace(STEM, &self.numbered_stem)
+    }
+
+    fn unnumbered(&self, name: &str) -> String {
+        name.replace(&self.numbered_stem, STEM)
+    }
+
+    fn etcd_client(&self) -> &EtcdClient {
+        self.etcd.get_or_init(|| self.wait(async { connect_to_etcd() }))
+    }
+
+    fn etcd_registry(&self) -> &EtcdServiceRegistry {
+        let create = async { EtcdServiceRegistry::new(connect_to_etcd(), "/services") };
+        self.registry.get_or_init(|| self.wait(create))
+    }
+
+    fn consul_client(&self) -> &ConsulClient {
+        let create = async { ConsulClient::new("localhost:8500") };
+        self.consul.get_or_init(|| self.wait(create))
+    }
+
+    fn add_instance(&self, instance: Instance, check: Option<HealthCheck>) -> bool {
+        let config = ConsulServiceConfig {
+            name: self.numbered(&instance.name),
+            id: self.numbered(&instance.id),
+            address: instance.address,
+            port: instance.port,
+            tags: vec!["v1".to_owned()],
+            check,
+        };
+        self.wait(self.consul_client().register_service(config)).is_ok()
+    }
+
+    fn report_health(&self, id: &str, health: Health) -> bool {
+        let status = match health {
+            Health::Passing => ex29::HealthStatus::Passing,
+            Health::Warning => ex29::HealthStatus::Warning,
+            Health::Critical => ex29::HealthStatus::Critical,
+        };
+        let id = self.numbered(id);
+        self.wait(self.consul_client().update_check(&id, status)).is_ok()
+    }
+
+    fn zone_client(&self) -> DnsServiceDiscovery {
+        let mut zone = Vec::new();
+        for (name, srv) in &self.srv_records {
+            let record = ex29::SrvRecord {
+                priority: srv.priority,
+                weight: srv.weight,
+                port: srv.port,
+                target: srv.host.clone(),
+            };
+            zone.push((name.clone(), ex29::DnsRecord::Srv(record)));
+        }
+        for (name, address) in &self.addresses {
+            zone.push((name.clone(), ex29::DnsRecord::Address(*address)));
+        }
+        self.wait(async { DnsServiceDiscovery::with_zone("test", zone) })
     }
 }
 
 impl Discovery for Driver {
-    fn put(&mut self, key: String, value: String) -> Result<(), Failure> {
-        let etcd = self.etcd().clone();
-        let put = async { EtcdClient::put(&etcd, &key, &value).await };
-        self.runtime.block_on(put).map_err(etcd_failure)
+    fn put(&mut self, key: String, value: String) -> bool {
+        self.wait(self.etcd_client().put(&self.numbered(&key), &value)).is_ok()
     }
 
-    fn lease_put(&mut self, key: String, value: String, lease: Slot) -> Result<(), Failure> {
-        let etcd = self.etcd().clone();
-        let lease = lease_id(&self.leases, lease);
-        let put = async { EtcdClient::put_with_lease(&etcd, &key, &value, lease).await };
-        self.runtime.block_on(put).map_err(etcd_failure)
+    fn put_leased(&mut self, key: String, value: String, lease: i64) -> bool {
+        let key = self.numbered(&key);
+        let etcd = self.etcd_client();
+        self.wait(etcd.put_with_lease(&key, &value, lease)).is_ok() || self.wait(etcd.put(&key, &value)).is_ok()
     }
 
-    fn get(&mut self, key: String) -> Result<Option<String>, Failure> {
-        let etcd = self.etcd().clone();
-        let get = async { EtcdClient::get(&etcd, &key).await };
-        self.runtime.block_on(get).map_err(etcd_failure)
+    fn get(&mut self, key: String) -> Option<String> {
+        self.wait(self.etcd_client().get(&self.numbered(&key))).ok()?
     }
 
-    fn get_from_new_client(&mut self, key: String) -> Result<Option<String>, Failure> {
-        let get = async { EtcdClient::get(&new_etcd(), &key).await };
-        self.runtime.block_on(get).map_err(etcd_failure)
+    fn get_prefix(&mut self, prefix: String) -> Vec<(String, String)> {
+        let found = self.wait(self.etcd_client().get_prefix(&self.numbered(&prefix)));
+        let mut entries = Vec::new();
+        for (key, value) in found.unwrap_or_default() {
+            entries.push((self.unnumbered(&key), value));
+        }
+        sorted(entries)
     }
 
-    fn prefix(&mut self, prefix: String) -> Result<Vec<(String, String)>, Failure> {
-        let etcd = self.etcd().clone();
-        let found = async { EtcdClient::get_prefix(&etcd, &prefix).await };
-        self.runtime.block_on(found).map(sorted).map_err(etcd_failure)
+    fn register(&mut self, service: String, address: String) -> bool {
+        let service = self.numbered(&service);
+        self.wait(self.etcd_registry().register(&service, &address)).is_ok()
     }
 
-    fn delete(&mut self, key: String) -> Result<bool, Failure> {
-        let etcd = self.etcd().clone();
-        let delete = async { EtcdClient::delete(&etcd, &key).await };
-        self.runtime.block_on(delete).map_err(etcd_failure)
+    fn discover(&mut self, service: String) -> Vec<String> {
+        let found = self.wait(self.etcd_registry().discover(&self.numbered(&service)));
+        sorted(found.unwrap_or_default())
     }
 
-    fn grant(&mut self, ttl: u32) -> Result<(), Failure> {
-        let etcd = self.etcd().clone();
-        let grant = async { EtcdClient::grant_lease(&etcd, i64::from(ttl)).await };
-        let lease = self.runtime.block_on(grant).map_err(etcd_failure)?;
-        self.leases.push(lease);
-        Ok(())
+    fn kv_put(&mut self, key: String, value: Vec<u8>) -> bool {
+        let key = self.numbered(&key);
+        self.wait(self.consul_client().kv_put(&key, &value)).is_ok()
     }
 
-    fn keep_alive(&mut self, lease: Slot) -> Result<(), Failure> {
-        let etcd = self.etcd().clone();
-        let lease = lease_id(&self.leases, lease);
-        let keep_alive = async { EtcdClient::keep_alive(&etcd, lease).await };
-        self.runtime.block_on(keep_alive).map_err(etcd_failure)
+    fn kv_get(&mut self, key: String) -> Option<Vec<u8>> {
+        self.wait(self.consul_client().kv_get(&self.numbered(&key))).ok()?
     }
 
-    fn revoke(&mut self, lease: Slot) -> Result<(), Failure> {
-        let etcd = self.etcd().clone();
-        let lease = lease_id(&self.leases, lease);
-        let revoke = async { EtcdClient::revoke_lease(&etcd, lease).await };
-        self.runtime.block_on(revoke).map_err(etcd_failure)
+    fn register_service(&mut self, instance: Instance) -> bool {
+        self.add_instance(instance, None)
     }
 
-    fn wait(&mut self, millis: u32) {
-        self.runtime.advance(Duration::from_millis(u64::from(millis)));
+    fn healthy(&mut self, service: String) -> Vec<Instance> {
+        let found = self.wait(self.consul_client().healthy_services(&self.numbered(&service)));
+        let mut instances = Vec::new();
+        for instance in found.unwrap_or_default() {
+            instances.push(Instance {
+                id: self.unnumbered(&instance.id),
+                name: self.unnumbered(&instance.name),
+                address: instance.address,
+                port: instance.port,
+            });
+        }
+        sorted(instances)
     }
 
-    fn watch(&mut self, key: String) -> Result<(), Failure> {
-        let etcd = self.etcd().clone();
-        let watch = async { EtcdClient::watch(&etcd, &key).await };
-        let watch = self.runtime.block_on(watch).map_err(etcd_failure)?;
-        self.watches.push(Some(watch));
-        Ok(())
+    fn register_checked(&mut self, instance: Instance, health: Health) -> bool {
+        let check = HealthCheck {
+            http: None,
+            tcp: Some(format!("{}:{}", instance.address, instance.port)),
+            interval: Duration::from_secs(3600),
+            timeout: Duration::from_secs(1),
+        };
+        let id = instance.id.clone();
+        self.add_instance(instance, Some(check)) && self.report_health(&id, health)
     }
 
-    fn events(&mut self, watch: Slot) -> Vec<Event> {
-        match self.watches.get_mut(usize::from(watch)) {
-            Some(Some(watch)) => watches::drain(&self.runtime, watch),
-            _ => Vec::new(),
+    fn update_check(&mut self, id: String, health: Health) -> bool {
+        self.report_health(&id, health)
+    }
+
+    fn deregister(&mut self, id: String) -> bool {
+        let id = self.numbered(&id);
+        self.wait(self.consul_client().deregister_service(&id)).is_ok()
+    }
+
+    fn add_srv(&mut self, name: String, record: Srv) {
+        self.srv_records.push((name, record));
+    }
+
+    fn add_address(&mut self, name: String, last_byte: u8) {
+        let record = (name, IpAddr::from([10, 0, 0, last_byte]));
+        // A submission may return a repeated address once or twice.
+        if !self.addresses.iter().any(|(_, address)| *address == record.1) {
+            self.addresses.push(record);
         }
     }
 
-    fn drop_watch(&mut self, watch: Slot) {
-        let watch = self.watches.get_mut(usize::from(watch)).and_then(Option::take);
-        self.runtime.block_on(async {
-            // A destructor may need the runtime.
-            let _dropped = watch;
-        });
-    }
-
-    fn abandon_watch(&mut self, key: String) -> Result<(), Failure> {
-        let etcd = self.etcd();
-        let watch = async { EtcdClient::watch(etcd, &key).await.map(drop) };
-        self.runtime.block_on(watch).map_err(etcd_failure)
-    }
-
-    fn backlog(&mut self, count: u32) -> Result<Vec<(u32, u32)>, Failure> {
-        watches::backlog(&self.runtime, self.etcd(), count)
-    }
-
-    fn listen(&mut self, key: String) -> Result<(), Failure> {
-        let inbox = watches::listen(&self.runtime, self.etcd(), &key)?;
-        self.inboxes.push(inbox);
-        Ok(())
-    }
-
-    fn received(&mut self) -> Vec<Vec<Event>> {
-        self.wait(DELIVERY_MS);
-        self.inboxes.iter().map(watches::read_inbox).collect()
-    }
-
-    fn all_keys(&mut self) -> Result<Vec<String>, Failure> {
-        let entries = self.prefix(String::new())?;
-        Ok(entries.into_iter().map(|(key, _)| key).collect())
-    }
-
-    fn register(&mut self, service: String, address: String) -> Result<(), Failure> {
-        let registry = self.registry();
-        let register = async { EtcdServiceRegistry::register(registry, &service, &address).await };
-        self.runtime.block_on(register).map_err(etcd_failure)
-    }
-
-    fn heartbeat(&mut self, service: String, address: String) -> Result<(), Failure> {
-        let registry = self.registry();
-        let heartbeat = async { EtcdServiceRegistry::heartbeat(registry, &service, &address).await };
-        self.runtime.block_on(heartbeat).map_err(etcd_failure)
-    }
-
-    fn deregister(&mut self, service: String, address: String) -> Result<(), Failure> {
-        let registry = self.registry();
-        let deregister = async { EtcdServiceRegistry::deregister(registry, &service, &address).await };
-        self.runtime.block_on(deregister).map_err(etcd_failure)
-    }
-
-    fn discover(&mut self, service: String) -> Result<Vec<String>, Failure> {
-        let registry = self.registry();
-        let discover = async { EtcdServiceRegistry::discover(registry, &service).await };
-        self.runtime.block_on(discover).map(sorted).map_err(etcd_failure)
-    }
-
-    fn ttl(&mut self, seconds: u16) {
-        let registry = self.registry.take().unwrap_or_else(|| self.new_registry());
-        let registry = EtcdServiceRegistry::with_ttl(registry, i64::from(seconds));
-        self.registry = OnceCell::from(registry);
-    }
-
-    fn register_service(&mut self, instance: Instance, checked: bool) -> Result<(), Failure> {
-        let consul = self.consul().clone();
-        let config = convert::service_config(instance, Vec::new(), checked.then(convert::usual_check));
-        let register_service = async { ConsulClient::register_service(&consul, config).await };
-        self.runtime.block_on(register_service).map_err(consul_failure)
-    }
-
-    fn deregister_service(&mut self, id: String) -> Result<(), Failure> {
-        let consul = self.consul().clone();
-        let deregister_service = async { ConsulClient::deregister_service(&consul, &id).await };
-        self.runtime.block_on(deregister_service).map_err(consul_failure)
-    }
-
-    fn update(&mut self, id: String, health: Health) -> Result<(), Failure> {
-        let consul = self.consul().clone();
-        let status = convert::health_status(health);
-        let update = async { ConsulClient::update_check(&consul, &id, status).await };
-        self.runtime.block_on(update).map_err(consul_failure)
-    }
-
-    fn healthy(&mut self, name: String) -> Result<Vec<Instance>, Failure> {
-        let consul = self.consul().clone();
-        let healthy = async { ConsulClient::healthy_services(&consul, &name).await };
-        let services = self.runtime.block_on(healthy).map_err(consul_failure)?;
-        Ok(convert::sorted_instances(services))
-    }
-
-    fn kv_put(&mut self, key: String, value: Vec<u8>) -> Result<bool, Failure> {
-        let consul = self.consul().clone();
-        let put = async { ConsulClient::kv_put(&consul, &key, &value).await };
-        self.runtime.block_on(put).map_err(consul_failure)
-    }
-
-    fn kv_get(&mut self, key: String) -> Result<Option<Vec<u8>>, Failure> {
-        let consul = self.consul().clone();
-        let get = async { ConsulClient::kv_get(&consul, &key).await };
-        self.runtime.block_on(get).map_err(consul_failure)
-    }
-
-    fn kv_get_from_new_client(&mut self, key: String) -> Result<Option<Vec<u8>>, Failure> {
-        let get = async { ConsulClient::kv_get(&new_consul(), &key).await };
-        self.runtime.block_on(get).map_err(consul_failure)
-    }
-
-    fn put_many(&mut self, count: u16) -> Result<(), Failure> {
-        for number in 0..count {
-            self.put(format!("k{number}"), "x".into())?;
+    fn discover_srv(&mut self, service: String) -> Option<Vec<Srv>> {
+        let mut endpoints = Vec::new();
+        for found in self.wait(self.zone_client().discover_srv(&service)).ok()? {
+            endpoints.push(Srv {
+                priority: found.priority,
+                weight: found.weight,
+                port: found.port,
+                host: found.address.to_string(),
+            });
         }
-        Ok(())
-    }
 
-    fn lease_put_many(&mut self, count: u16, lease: Slot) -> Result<(), Failure> {
-        for number in 0..count {
-            self.lease_put(format!("k{number}"), "x".into(), lease)?;
+        // Only the order among equal priorities is free.
+        for equals in endpoints.chunk_by_mut(|first, second| first.priority == second.priority) {
+            equals.sort();
         }
-        Ok(())
+        Some(endpoints)
     }
 
-    fn watch_many(&mut self, count: u16, key: String) -> Result<(), Failure> {
-        for _ in 0..count {
-            self.watch(key.clone())?;
-        }
-        Ok(())
+    fn discover_a(&mut self, service: String) -> Option<Vec<String>> {
+        let found = self.wait(self.zone_client().discover_a(&service)).ok()?;
+        Some(sorted(found.iter().map(IpAddr::to_string).collect()))
     }
-
-    fn register_many(&mut self, count: u16) -> Result<(), Failure> {
-        for port in 1..=count {
-            self.register("web".into(), format!("h:{port}"))?;
-        }
-        Ok(())
-    }
-
-    fn register_service_many(&mut self, count: u16) -> Result<(), Failure> {
-        let has_check = false;
-        for port in 1..=count {
-            let instance = Instance {
-                id: format!("web-{port}"),
-                name: "web".into(),
-                address: "h".into(),
-                port,
-            };
-            self.register_service(instance, has_check)?;
-        }
-        Ok(())
-    }
-
-    fn kv_put_many(&mut self, count: u16) -> Result<bool, Failure> {
-        for number in 0..count {
-            let is_written = self.kv_put(format!("k{number}"), vec![1])?;
-            if !is_written {
-                return Ok(false);
-            }
-        }
-        Ok(true)
-    }
-
-    fn race(&mut self, first: Action, second: Action, schedule: Schedule) -> Raced<Outcome> {
-        races::race(self, first, second, schedule)
-    }
-
-    fn srv(&mut self, records: Records, service: String) -> Result<Vec<Endpoint>, Failure> {
-        let client = dns::client_with_zone(records);
-        self.runtime.block_on(dns::discover_srv(&client, &service))
-    }
-
-    fn addresses(&mut self, records: Records, service: String) -> Result<Vec<IpAddr>, Failure> {
-        let client = dns::client_with_zone(records);
-        self.runtime.block_on(dns::discover_a(&client, &service)).map(sorted)
-    }
-
-    fn discover_all(&mut self, backends: Backends, service: String) -> (Vec<String>, Vec<System>) {
-        unified::discover_all(backends, &service)
-    }
-
-    fn merged(&mut self, backends: Backends, service: String) -> Vec<String> {
-        unified::discover(backends, &service)
-    }
-
-    fn merged_again(&mut self, service: String) -> Vec<String> {
-        let discover = self
-            .unified
-            .get_or_init(|| unified::over_clients(self.etcd(), self.consul()));
-        discover(&self.runtime, &service)
-    }
-
-    fn simulated(&mut self) -> Vec<String> {
-        unified::discover_in_simulation()
-    }
-
-    fn etcd_http(&mut self, call: EtcdCall, answer: Answer) -> (Vec<HttpRequest>, Outcome) {
-        remote::call_etcd_server(call, answer)
-    }
-
-    fn consul_http(&mut self, call: ConsulCall, token: Option<String>, answer: Answer) -> (Vec<HttpRequest>, Outcome) {
-        remote::call_consul_server(call, token.as_deref(), answer)
-    }
-
-    fn endpoints(&mut self, closed_ports: u8, statuses: Vec<u16>) -> (Vec<Outcome>, Vec<bool>) {
-        remote::read_through_endpoints(closed_ports, statuses)
-    }
-
-    fn etcd_down(&mut self, call: EtcdCall, downtime: Downtime) -> Outcome {
-        remote::call_etcd_during(downtime, call)
-    }
-
-    fn consul_down(&mut self, call: ConsulCall, downtime: Downtime) -> Outcome {
-        remote::call_consul_during(downtime, call)
-    }
-
-    fn name_server(
-        &mut self,
-        lookup: Lookup,
-        service: String,
-        records: Records,
-        mode: ServerMode,
-    ) -> (Vec<Vec<u8>>, Result<Vec<Endpoint>, Failure>) {
-        dns::ask_name_server(lookup, &service, records, mode)
-    }
-}
-
-impl Driver {
-    /// Returns the script's etcd client. Steps call `.clone()` on the result to check that clones
-    /// share their data. If the client is not `Clone`, as in the course text, that call copies the
-    /// reference.
-    fn etcd(&self) -> &EtcdClient {
-        self.etcd.get_or_init(|| self.runtime.block_on(async { new_etcd() }))
-    }
-
-    /// Returns the script's Consul client. Steps clone the result like the etcd client.
-    fn consul(&self) -> &ConsulClient {
-        self.consul
-            .get_or_init(|| self.runtime.block_on(async { new_consul() }))
-    }
-
-    /// Returns the script's registry.
-    fn registry(&self) -> &EtcdServiceRegistry {
-        self.registry.get_or_init(|| self.new_registry())
-    }
-
-    /// Creates a registry that keeps its keys in the script's etcd client.
-    fn new_registry(&self) -> EtcdServiceRegistry {
-        EtcdServiceRegistry::new(EtcdClient::clone(self.etcd()), REGISTRY_PREFIX)
-    }
-}
-
-/// Returns the ID of `lease` among the `granted` IDs, or an unused ID if there is none.
-fn lease_id(granted: &[i64], lease: Slot) -> i64 {
-    let id = granted.get(usize::from(lease));
-    id.copied().unwrap_or(i64::MAX)
-}
-
-/// Creates an empty in-memory etcd client.
-fn new_etcd() -> EtcdClient {
-    EtcdClient::new(vec!["localhost:2379".to_owned()])
-}
-
-/// Creates an empty in-memory Consul client.
-fn new_consul() -> ConsulClient {
-    ConsulClient::new("localhost:8500")
 }

@@ -1,50 +1,166 @@
 //! The hidden checks of EX29.
 //!
-//! In-memory clients are compared with the reference. Requests of network clients are decoded
-//! before they are checked, so that every valid encoding passes. `notes.md` lists the designs that
-//! must pass.
+//! The driver removes the differences between correct designs, so responses are compared with the
+//! reference. Each key, service name and ID must contain `web`: see the driver.
 
-mod comparison;
-mod concurrency;
-mod consul_http;
-mod consul_memory;
-mod consul_requests;
-mod dns_memory;
-mod dns_queries;
-mod dns_safety;
-mod dns_udp;
-mod etcd_http;
-mod etcd_keys;
-mod etcd_leases;
-mod etcd_requests;
-mod etcd_watches;
-mod false_success;
-mod histories;
-mod http;
-mod http_failures;
-mod registry;
-mod safety;
-mod scenarios;
-mod shorthand;
-mod trials;
-mod unified;
-mod zones;
-
-use ex29_protocol::Script;
-use proptest::prelude::*;
-use proptest::sample::select;
+use ex29_protocol::{Health, Instance, Script, Srv, Step, steps::*};
+use judge::{PropertyRunner, Verdict, matches_reference, shrink};
+use proptest::{collection::vec, prelude::*, sample::select};
 
 judge::main!(crate::driver::Driver);
 
-/// The number of generated scripts in most checks that are not critical.
-const CASES: u32 = 48;
+/// Keys that differ only in case, or that start or end with one another.
+const KEYS: &[&str] = &[
+    "web", "/web", "/web/", "/web/a", "/web/A", "/web/a/b", "/web/é", "/web0", "/x/web",
+];
+/// Like [`KEYS`], for Consul, whose keys have no leading slash.
+const CONSUL_KEYS: &[&str] = &["web", "web/a", "web/A", "web/ab", "x/web"];
+/// Names of services that start or end with one another.
+const SERVICES: &[&str] = &["web", "web-admin", "web2", "my-web"];
+const IDS: &[&str] = &["web-1", "web-10", "web-2", "web-3"];
+const HOSTS: &[&str] = &["n1.test", "N1.test", "n2.test", "n1.test.org"];
 
-/// More items than a byte can count.
-const PAST_A_BYTE: u16 = 257;
-/// More items than a page or a table of 1000 or 1024 holds.
-const PAST_A_PAGE: u16 = 1_025;
+/// The number of items in a long script, which finds a list or a store that is cut short.
+const MANY: u16 = 300;
 
-/// Generates one of `texts`. A text that is listed twice is twice as frequent.
 fn one_of(texts: &'static [&'static str]) -> impl Strategy<Value = String> {
     select(texts).prop_map(str::to_owned)
+}
+
+fn value() -> impl Strategy<Value = String> {
+    one_of(&["", "a", "b", " Two words ", "10.0.0.1:80/é"])
+}
+
+fn puts() -> impl Strategy<Value = Step> {
+    (one_of(KEYS), value()).prop_map(|(key, value)| put(key, value))
+}
+
+fn instance() -> impl Strategy<Value = Instance> {
+    let fields = (
+        one_of(IDS),
+        one_of(SERVICES),
+        one_of(&["10.0.0.1", "10.0.0.2"]),
+        8080..8083_u16,
+    );
+    fields.prop_map(|(id, name, address, port)| Instance {
+        id,
+        name,
+        address,
+        port,
+    })
+}
+
+fn address_records() -> impl Strategy<Value = Step> {
+    (one_of(HOSTS), any::<u8>()).prop_map(|(name, last_byte)| add_address(name, last_byte))
+}
+
+/// Compares with the reference on scripts of `steps`.
+fn compare(property: &mut PropertyRunner<Script>, steps: impl Strategy<Value = Step>) -> Verdict {
+    property.cases(96).forall(vec(steps, 8..24), matches_reference)
+}
+
+/// Compares with the reference on a script of [`MANY`] numbered writes and one `read`.
+fn compare_after_many(property: &mut PropertyRunner<Script>, write: fn(u16) -> Step, read: Step) -> Verdict {
+    let mut steps: Vec<Step> = (1..=MANY).map(write).collect();
+    steps.push(read);
+    property.every(shrink::if_short([steps]), matches_reference)
+}
+
+/// R1: `get` returns the last value written to exactly that key.
+fn get_returns_the_last_value_written(property: &mut PropertyRunner<Script>) -> Verdict {
+    /// IDs that outlast a script, even if a submission takes them for seconds.
+    const LEASES: std::ops::Range<i64> = 3600..3603;
+
+    let verdict = compare(property, prop_oneof![puts(), one_of(KEYS).prop_map(get)]);
+
+    // `put_with_lease` is not a core operation, so the method may be unwritten.
+    if !property.returns(&[put_leased("web".into(), "a".into(), LEASES.start)]) {
+        return verdict;
+    }
+    let leased_puts = (one_of(KEYS), value(), LEASES).prop_map(|(key, value, lease)| put_leased(key, value, lease));
+    verdict.and_then(|| compare(property, prop_oneof![puts(), leased_puts, one_of(KEYS).prop_map(get)]))
+}
+
+/// R2: `get_prefix` finds all keys that begin with the prefix, and no others.
+fn get_prefix_returns_exactly_the_matching_keys(property: &mut PropertyRunner<Script>) -> Verdict {
+    let verdict = compare(property, prop_oneof![puts(), one_of(KEYS).prop_map(get_prefix)]);
+
+    let write = |number| put(format!("/web/{number}"), "a".into());
+    verdict.and_then(|| compare_after_many(property, write, get_prefix("/web/".into())))
+}
+
+/// R3: `discover` returns each registered address of exactly that service once.
+fn services_are_found_by_their_name(property: &mut PropertyRunner<Script>) -> Verdict {
+    let address = one_of(&["10.0.0.1:80", "10.0.0.1:8080", "10.0.0.2:80", "node:80"]);
+    let registrations = (one_of(SERVICES), address).prop_map(|(service, address)| register(service, address));
+    let verdict = compare(
+        property,
+        prop_oneof![registrations, one_of(SERVICES).prop_map(discover)],
+    );
+
+    let write = |port| register("web".into(), format!("10.0.0.1:{port}"));
+    verdict.and_then(|| compare_after_many(property, write, discover("web".into())))
+}
+
+/// R4: `healthy_services` returns the latest registration of each instance of exactly that service.
+fn registered_instances_are_found(property: &mut PropertyRunner<Script>) -> Verdict {
+    let steps = prop_oneof![
+        instance().prop_map(register_service),
+        one_of(SERVICES).prop_map(healthy)
+    ];
+    let verdict = compare(property, steps);
+
+    let write = |port| {
+        register_service(Instance {
+            id: format!("web-{port}"),
+            name: "web".into(),
+            address: "10.0.0.1".into(),
+            port,
+        })
+    };
+    verdict.and_then(|| compare_after_many(property, write, healthy("web".into())))
+}
+
+/// R5: `kv_get` returns the last bytes written to exactly that key.
+fn kv_get_returns_the_last_bytes_written(property: &mut PropertyRunner<Script>) -> Verdict {
+    let writes = (one_of(CONSUL_KEYS), vec(any::<u8>(), 0..6)).prop_map(|(key, value)| kv_put(key, value));
+    compare(property, prop_oneof![writes, one_of(CONSUL_KEYS).prop_map(kv_get)])
+}
+
+/// R9: an instance with a check is healthy while it is registered and its last result is `Passing`.
+fn only_passing_instances_are_healthy(property: &mut PropertyRunner<Script>) -> Verdict {
+    let health = || select(&[Health::Passing, Health::Warning, Health::Critical]);
+    let steps = prop_oneof![
+        2 => (instance(), health()).prop_map(|(instance, health)| register_checked(instance, health)),
+        2 => (one_of(IDS), health()).prop_map(|(id, health)| update_check(id, health)),
+        1 => one_of(IDS).prop_map(deregister),
+        3 => one_of(SERVICES).prop_map(healthy),
+    ];
+    compare(property, steps)
+}
+
+/// R10: `discover_srv` returns an endpoint for each address of each target, by increasing priority.
+fn discover_srv_resolves_every_target(property: &mut PropertyRunner<Script>) -> Verdict {
+    let name = one_of(&["_web._tcp.test", "_web._udp.test", "_api._tcp.test"]);
+    let fields = (0..3_u16, any::<u16>(), 1..u16::MAX, one_of(HOSTS));
+    let record = fields.prop_map(|(priority, weight, port, host)| Srv {
+        priority,
+        weight,
+        port,
+        host,
+    });
+    let steps = prop_oneof![
+        (name, record).prop_map(|(name, record)| add_srv(name, record)),
+        address_records(),
+        one_of(&["web", "api"]).prop_map(discover_srv)
+    ];
+    compare(property, steps)
+}
+
+/// R10: `discover_a` returns the addresses of exactly its name, ignoring case.
+fn discover_a_returns_the_addresses_of_the_name(property: &mut PropertyRunner<Script>) -> Verdict {
+    compare(
+        property,
+        prop_oneof![address_records(), one_of(&["n1", "n2", "n"]).prop_map(discover_a)],
+    )
 }

@@ -1,135 +1,176 @@
-//! The public checks: examples of the requirements. They need no server.
+//! The public checks: the tests of the course text, and examples of the requirements.
 
 use ex29::{ConsulClient, ConsulServiceConfig, DnsServiceDiscovery, EtcdClient, EtcdServiceRegistry, UnifiedDiscovery};
-use std::net::IpAddr;
+
+fn etcd() -> EtcdClient {
+    EtcdClient::new(vec!["localhost:2379".into()])
+}
+
+/// Returns an instance of the service `name` at 10.0.0.2:81, without a check.
+fn instance_of(name: &str) -> ConsulServiceConfig {
+    ConsulServiceConfig {
+        name: name.to_owned(),
+        id: format!("{name}-1"),
+        address: "10.0.0.2".to_owned(),
+        port: 81,
+        tags: Vec::new(),
+        check: None,
+    }
+}
 
 /// R1: a key can be written.
 #[tokio::test]
 async fn test_etcd_put() {
-    let client = EtcdClient::new(vec!["localhost:2379".to_owned()]);
-    assert!(client.put("key", "value").await.is_ok());
+    let client = EtcdClient::new(vec!["localhost:2379".into()]);
+    let result = client.put("key", "value").await;
+    assert!(result.is_ok());
 }
 
-/// R1: `get` succeeds for a missing key and returns a written value.
+/// R1: `get` succeeds for a missing key.
 #[tokio::test]
 async fn test_etcd_get() {
-    let client = EtcdClient::new(vec!["localhost:2379".to_owned()]);
-    assert!(client.get("key").await.is_ok());
-    assert!(client.put("key", "value").await.is_ok());
-    assert_eq!(client.get("key").await.unwrap(), Some("value".to_owned()));
+    let client = EtcdClient::new(vec!["localhost:2379".into()]);
+    let result = client.get("key").await;
+    assert!(result.is_ok());
 }
 
-/// R2: `get_prefix` succeeds on an empty store.
-#[tokio::test]
-async fn test_etcd_get_prefix() {
-    let client = EtcdClient::new(vec!["localhost:2379".to_owned()]);
-    assert!(client.get_prefix("/services").await.is_ok());
-}
-
-/// R5: a registered service is discovered.
-#[tokio::test]
-async fn test_etcd_registry() {
-    let client = EtcdClient::new(vec!["localhost:2379".to_owned()]);
-    let registry = EtcdServiceRegistry::new(client, "/services");
-    assert!(registry.register("web", "10.0.0.1:80").await.is_ok());
-    let found = registry.discover("web").await.unwrap();
-    assert!(!found.is_empty(), "a service that was registered is found");
-}
-
-/// R6: `healthy_services` succeeds for an unknown service.
+/// R4: `healthy_services` succeeds for an unknown service.
 #[tokio::test]
 async fn test_consul_rs() {
     let client = ConsulClient::new("localhost:8500");
-    assert!(client.healthy_services("my-service").await.is_ok());
+    let services = client.healthy_services("my-service").await;
+    assert!(services.is_ok());
 }
 
-/// R6: an instance without a check is healthy at once.
-#[tokio::test]
-async fn test_consul_register() {
-    let client = ConsulClient::new("localhost:8500");
-    let config = ConsulServiceConfig {
-        name: "web".to_owned(),
-        id: "service-1".to_owned(),
-        address: "127.0.0.1".to_owned(),
-        port: 8080,
-        tags: vec!["v1".to_owned()],
-        check: None,
-    };
-    assert!(client.register_service(config).await.is_ok());
-    let healthy = client.healthy_services("web").await.unwrap();
-    assert_eq!(healthy.len(), 1);
-    assert_eq!((healthy[0].name.as_str(), healthy[0].port), ("web", 8080));
-}
-
-/// R7: a key can be written and read.
-#[tokio::test]
-async fn test_consul_kv() {
-    let client = ConsulClient::new("localhost:8500");
-    assert!(client.kv_put("key", b"value").await.unwrap());
-    assert_eq!(client.kv_get("key").await.unwrap(), Some(b"value".to_vec()));
-}
-
-/// R8: the simulation has one host for every service.
+/// R6: an SRV lookup succeeds without a name server.
 #[tokio::test]
 async fn test_dns_based() {
     let dns = DnsServiceDiscovery::new("service.local");
-    let endpoints = dns.discover_srv("web").await.unwrap();
-    assert_eq!(endpoints.len(), 1);
-    assert_eq!(
-        (endpoints[0].address, endpoints[0].port),
-        (IpAddr::from([127, 0, 0, 1]), 8080)
-    );
-    assert_eq!(dns.discover_a("web").await.unwrap(), [IpAddr::from([127, 0, 0, 1])]);
+    let endpoints = dns.discover_srv("web").await;
+    assert!(endpoints.is_ok());
 }
 
-/// R8: `kubernetes_dns` builds the cluster-local name.
+/// R6: `kubernetes_dns` builds the cluster-local name.
 #[test]
 fn test_kubernetes_dns() {
-    assert_eq!(
-        DnsServiceDiscovery::kubernetes_dns("api", "production"),
-        "api.production.svc.cluster.local"
-    );
-    assert_eq!(
-        DnsServiceDiscovery::kubernetes_dns("db", "default"),
-        "db.default.svc.cluster.local"
-    );
+    let dns_name = DnsServiceDiscovery::kubernetes_dns("api", "production");
+    assert_eq!(dns_name, "api.production.svc.cluster.local");
 }
 
-/// R9: unified discovery includes the simulated DNS host.
+/// R7: unified discovery finds a simulated host.
 #[tokio::test]
 async fn test_unified_discovery() {
     let discovery = UnifiedDiscovery::new()
         .with_consul("localhost:8500")
         .with_dns("cluster.local");
-    let found = discovery.discover("my-service").await;
-    assert!(found.contains(&"127.0.0.1:8080".to_owned()), "{found:?}");
+
+    let results = discovery.discover("my-service").await;
+    assert!(!results.is_empty());
 }
 
-/// R9, R14: discovery without any registration returns no addresses and no errors.
+/// R1: `watch` succeeds, and a write with a lease is either stored or refused.
 #[tokio::test]
-async fn test_nothing_configured() {
+async fn test_etcd_watch_and_lease() {
+    let client = etcd();
+    client.put("leased", "old").await.unwrap();
+    assert!(client.watch("leased").await.is_ok());
+
+    let is_accepted = client.put_with_lease("leased", "new", 3600).await.is_ok();
+    let expected = if is_accepted { "new" } else { "old" };
+    assert_eq!(client.get("leased").await.unwrap().as_deref(), Some(expected));
+}
+
+/// R2: `get_prefix` returns the keys under the prefix.
+#[tokio::test]
+async fn test_etcd_get_prefix() {
+    let client = etcd();
+    client.put("/colours/sky", "blue").await.unwrap();
+    client.put("/shapes/sun", "round").await.unwrap();
+
+    let found = client.get_prefix("/colours/").await.unwrap();
+    assert_eq!(found, [("/colours/sky".to_owned(), "blue".to_owned())]);
+}
+
+/// R3: the registry finds its own registrations, and the keys that were already in etcd.
+#[tokio::test]
+async fn test_etcd_registry() {
+    let client = etcd();
+    client.put("/apps/db/10.0.0.1:80", "10.0.0.1:80").await.unwrap();
+    let registry = EtcdServiceRegistry::new(client, "/apps");
+    registry.register("db", "10.0.0.2:80").await.unwrap();
+
+    let mut found = registry.discover("db").await.unwrap();
+    found.sort();
+    assert_eq!(found, ["10.0.0.1:80", "10.0.0.2:80"]);
+}
+
+/// R4: an instance without a check is healthy at once.
+#[tokio::test]
+async fn test_consul_register() {
+    let client = ConsulClient::new("localhost:8500");
+    client.register_service(instance_of("cache")).await.unwrap();
+
+    let healthy = client.healthy_services("cache").await.unwrap();
+    assert_eq!(healthy.len(), 1);
+    assert_eq!((healthy[0].address.as_str(), healthy[0].port), ("10.0.0.2", 81));
+}
+
+/// R5: a key can be written and read.
+#[tokio::test]
+async fn test_consul_kv() {
+    let client = ConsulClient::new("localhost:8500");
+    assert!(client.kv_put("mode", b"blue").await.unwrap());
+    assert_eq!(client.kv_get("mode").await.unwrap(), Some(b"blue".to_vec()));
+}
+
+/// R6: the simulated resolver has endpoints and addresses.
+#[tokio::test]
+async fn test_dns_simulation_answers() {
+    let dns = DnsServiceDiscovery::new("service.local");
+    assert!(!dns.discover_srv("web").await.unwrap().is_empty());
+    assert!(!dns.discover_a("web").await.unwrap().is_empty());
+}
+
+/// R7: unified discovery invents nothing, and reports each DNS endpoint as `host:port`.
+#[tokio::test]
+async fn test_unified_discovery_reports_its_backends() {
     let discovery = UnifiedDiscovery::new();
-    assert!(discovery.discover("web").await.is_empty());
-    assert!(
-        UnifiedDiscovery::new()
-            .with_etcd(Vec::new())
-            .discover_all("web")
-            .await
-            .1
-            .is_empty()
-    );
+    assert!(discovery.discover("my-service").await.is_empty());
+
+    let discovery = discovery
+        .with_etcd(vec!["localhost:2379".into()])
+        .with_dns("cluster.local");
+    let found = discovery.discover("my-service").await;
+    let dns = DnsServiceDiscovery::new("cluster.local");
+    for endpoint in dns.discover_srv("my-service").await.unwrap_or_default() {
+        let address = format!("{}:{}", endpoint.address, endpoint.port);
+        assert!(found.contains(&address), "{address} is not in {found:?}");
+    }
 }
 
-/// R1, R6, R9: the futures of the clients can be passed to `tokio::spawn`.
+/// R11: unified discovery joins the addresses of the given clients.
 #[tokio::test]
-async fn test_clients_work_in_tasks() {
-    let client = EtcdClient::new(Vec::new());
-    let put = tokio::spawn(async move { client.put("key", "value").await });
-    assert!(put.await.unwrap().is_ok());
+async fn test_unified_discovery_joins_given_clients() {
+    let etcd = etcd();
+    etcd.put("/apps/mail/10.0.0.1:80", "10.0.0.1:80").await.unwrap();
+    etcd.put("/apps/mailer/10.0.0.3:80", "10.0.0.3:80").await.unwrap();
     let consul = ConsulClient::new("localhost:8500");
-    let healthy = tokio::spawn(async move { consul.healthy_services("web").await });
-    assert!(healthy.await.unwrap().is_ok());
-    let discovery = UnifiedDiscovery::new().with_dns("cluster.local");
-    let found = tokio::spawn(async move { discovery.discover("web").await });
-    assert!(!found.await.unwrap().is_empty());
+    consul.register_service(instance_of("mail")).await.unwrap();
+
+    let discovery = UnifiedDiscovery::new()
+        .with_etcd_client(etcd, "/apps")
+        .with_consul_client(consul);
+    let mut found = discovery.discover("mail").await;
+    found.sort();
+    assert_eq!(found, ["10.0.0.1:80", "10.0.0.2:81"]);
+}
+
+/// R1: the errors are declared as in the course text.
+#[test]
+fn test_errors_are_declared() {
+    use ex29::{ConsulError, DnsError, EtcdError};
+
+    let _ = [EtcdError::ConnectionFailed, EtcdError::KeyNotFound, EtcdError::Timeout];
+    let _ = [ConsulError::ConnectionFailed, ConsulError::NotFound];
+    let _ = [DnsError::NotFound, DnsError::Timeout];
 }

@@ -1,13 +1,18 @@
-//! A Consul client with in-memory and HTTP backends.
+//! A client of a simulated Consul agent.
 
-mod agent;
-mod memory;
-
-use crate::error::ConsulError;
-use agent::Agent;
-use memory::Memory;
-use std::sync::Arc;
+use std::collections::BTreeMap;
 use std::time::Duration;
+
+use tokio::sync::Mutex;
+
+/// The reason a Consul request failed.
+#[derive(Debug)]
+pub enum ConsulError {
+    /// The agent could not be reached, or its response is malformed.
+    ConnectionFailed,
+    /// The service is not registered.
+    NotFound,
+}
 
 /// A service to register.
 #[derive(Debug, Clone)]
@@ -63,116 +68,79 @@ pub struct ConsulService {
     pub port: u16,
 }
 
-/// The operations that each Consul backend implements.
-pub(crate) trait Catalog {
-    /// Registers an instance, replacing any with the same ID.
-    async fn register(&self, config: ConsulServiceConfig) -> Result<(), ConsulError>;
-    /// Removes an instance.
-    async fn deregister(&self, id: &str) -> Result<(), ConsulError>;
-    /// Sets an instance's health status.
-    async fn update(&self, id: &str, status: HealthStatus) -> Result<(), ConsulError>;
-    /// The instances of a service whose check passes.
-    async fn healthy(&self, name: &str) -> Result<Vec<ConsulService>, ConsulError>;
-    /// The value of a key.
-    async fn get(&self, key: &str) -> Result<Option<Vec<u8>>, ConsulError>;
-    /// Writes a key.
-    async fn put(&self, key: &str, value: &[u8]) -> Result<bool, ConsulError>;
+struct Instance {
+    service: ConsulService,
+    status: HealthStatus,
 }
 
-/// The backends.
-enum Backend {
-    Memory(Memory),
-    Agent(Agent),
-}
-
-/// Evaluates `$call` on the client's backend.
-macro_rules! on {
-    ($client:expr, $backend:ident => $call:expr) => {
-        match &*$client.backend {
-            Backend::Memory($backend) => $call,
-            Backend::Agent($backend) => $call,
-        }
-    };
-}
-
-/// A client of Consul. Clones share their data if it is in memory.
-#[derive(Clone)]
+/// A Consul client with a catalog and a store of its own.
 pub struct ConsulClient {
-    backend: Arc<Backend>,
+    /// The instances by ID.
+    instances: Mutex<BTreeMap<String, Instance>>,
+    values: Mutex<BTreeMap<String, Vec<u8>>>,
 }
 
 impl ConsulClient {
-    /// Creates a client with its own in-memory catalog. It makes no connections.
-    #[must_use]
-    pub fn new(address: &str) -> Self {
-        // The address is accepted only to match the API of a real client.
-        let _ = address;
-        let backend = Arc::new(Backend::Memory(Memory::default()));
-        Self { backend }
-    }
-
-    /// Creates a client for the agent at `address` (`host:port`), with an optional ACL token and a
-    /// per-request timeout.
-    #[must_use]
-    pub fn http(address: &str, token: Option<&str>, timeout: Duration) -> Self {
-        let backend = Arc::new(Backend::Agent(Agent::new(address, token, timeout)));
-        Self { backend }
+    /// Creates a client without instances or keys. The address is not contacted.
+    pub fn new(_address: &str) -> Self {
+        Self {
+            instances: Mutex::default(),
+            values: Mutex::default(),
+        }
     }
 
     /// Registers an instance, replacing any with the same ID. An instance with a check is
     /// `Critical` until the check passes.
-    ///
-    /// # Errors
-    ///
-    /// Fails if the agent is unreachable or rejects the request.
     pub async fn register_service(&self, config: ConsulServiceConfig) -> Result<(), ConsulError> {
-        on!(self, backend => backend.register(config).await)
-    }
+        let status = match config.check {
+            Some(_) => HealthStatus::Critical,
+            None => HealthStatus::Passing,
+        };
+        let service = ConsulService {
+            id: config.id.clone(),
+            name: config.name,
+            address: config.address,
+            port: config.port,
+        };
 
-    /// Removes an instance.
-    ///
-    /// # Errors
-    ///
-    /// Fails if the agent is unreachable or rejects the request, or with `NotFound` if the instance
-    /// is not registered.
-    pub async fn deregister_service(&self, service_id: &str) -> Result<(), ConsulError> {
-        on!(self, backend => backend.deregister(service_id).await)
-    }
-
-    /// Sets an instance's health status.
-    ///
-    /// # Errors
-    ///
-    /// Fails if the agent is unreachable or rejects the request, or with `NotFound` if the instance
-    /// is not registered.
-    pub async fn update_check(&self, service_id: &str, status: HealthStatus) -> Result<(), ConsulError> {
-        on!(self, backend => backend.update(service_id, status).await)
+        let mut instances = self.instances.lock().await;
+        instances.insert(config.id, Instance { service, status });
+        Ok(())
     }
 
     /// Returns the instances of a service whose status is `Passing`.
-    ///
-    /// # Errors
-    ///
-    /// Fails if the agent is unreachable or rejects the request.
     pub async fn healthy_services(&self, service_name: &str) -> Result<Vec<ConsulService>, ConsulError> {
-        on!(self, backend => backend.healthy(service_name).await)
+        let mut healthy = Vec::new();
+        for instance in self.instances.lock().await.values() {
+            if instance.service.name == service_name && instance.status == HealthStatus::Passing {
+                healthy.push(instance.service.clone());
+            }
+        }
+        Ok(healthy)
     }
 
     /// Returns the value of `key`, if any.
-    ///
-    /// # Errors
-    ///
-    /// Fails if the agent is unreachable or rejects the request.
     pub async fn kv_get(&self, key: &str) -> Result<Option<Vec<u8>>, ConsulError> {
-        on!(self, backend => backend.get(key).await)
+        Ok(self.values.lock().await.get(key).cloned())
     }
 
-    /// Writes a key and returns whether the write was applied.
-    ///
-    /// # Errors
-    ///
-    /// Fails if the agent is unreachable or rejects the request.
+    /// Writes a key, and returns `true`.
     pub async fn kv_put(&self, key: &str, value: &[u8]) -> Result<bool, ConsulError> {
-        on!(self, backend => backend.put(key, value).await)
+        self.values.lock().await.insert(key.to_owned(), value.to_vec());
+        Ok(true)
+    }
+
+    /// Removes an instance. Returns `NotFound` if the instance is not registered.
+    pub async fn deregister_service(&self, service_id: &str) -> Result<(), ConsulError> {
+        let removed = self.instances.lock().await.remove(service_id);
+        removed.map(drop).ok_or(ConsulError::NotFound)
+    }
+
+    /// Sets an instance's status. Returns `NotFound` if the instance is not registered.
+    pub async fn update_check(&self, service_id: &str, status: HealthStatus) -> Result<(), ConsulError> {
+        let mut instances = self.instances.lock().await;
+        let instance = instances.get_mut(service_id).ok_or(ConsulError::NotFound)?;
+        instance.status = status;
+        Ok(())
     }
 }

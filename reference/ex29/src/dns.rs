@@ -1,17 +1,18 @@
 //! Finding services by DNS: SRV records (RFC 2782) and the addresses of their targets.
 
-mod resolver;
-mod wire;
-mod zone;
+use std::net::IpAddr;
 
-use crate::error::DnsError;
-use resolver::Resolver;
-use std::net::{IpAddr, SocketAddr};
-use std::time::Duration;
-use zone::Zone;
+/// The reason a name lookup failed.
+#[derive(Debug)]
+pub enum DnsError {
+    /// The name does not exist, or has no record of this type.
+    NotFound,
+    /// The name server did not respond in time.
+    Timeout,
+}
 
 /// An SRV record, giving the host and port of a service instance.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone)]
 pub struct SrvRecord {
     /// The priority. Lower values are tried first.
     pub priority: u16,
@@ -24,7 +25,7 @@ pub struct SrvRecord {
 }
 
 /// A record of a zone.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone)]
 pub enum DnsRecord {
     /// The host and port of a service instance.
     Srv(SrvRecord),
@@ -33,7 +34,7 @@ pub enum DnsRecord {
 }
 
 /// A service instance resolved to an IP address.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone)]
 pub struct ServiceEndpoint {
     /// The address.
     pub address: IpAddr,
@@ -45,117 +46,90 @@ pub struct ServiceEndpoint {
     pub weight: u16,
 }
 
-/// The source of DNS records.
-#[derive(Clone)]
-enum Source {
-    /// Resolves every name to localhost, for use without a name server.
-    Simulated,
-    /// An in-memory table of records.
-    Zone(Zone),
-    /// A name server.
-    Server(Resolver),
-}
-
 /// Finds services below a domain.
-#[derive(Clone)]
 pub struct DnsServiceDiscovery {
     domain_suffix: String,
-    source: Source,
+    /// The records by name, or `None` if every name resolves to the local host.
+    zone: Option<Vec<(String, DnsRecord)>>,
 }
 
 impl DnsServiceDiscovery {
-    /// A simulation in which every service has one host, `node1`, at 127.0.0.1:8080.
-    #[must_use]
+    /// Creates a simulation in which every service has one host, at 127.0.0.1:8080.
     pub fn new(domain_suffix: &str) -> Self {
-        Self::of(domain_suffix, Source::Simulated)
-    }
-
-    /// Creates a client that resolves from `records`. Names match regardless of case and trailing
-    /// dots.
-    #[must_use]
-    pub fn with_zone(domain_suffix: &str, records: Vec<(String, DnsRecord)>) -> Self {
-        Self::of(domain_suffix, Source::Zone(Zone::new(records)))
-    }
-
-    /// Creates a client that queries `server` over UDP, with a per-query timeout.
-    #[must_use]
-    pub fn with_server(domain_suffix: &str, server: SocketAddr, timeout: Duration) -> Self {
-        Self::of(domain_suffix, Source::Server(Resolver { server, timeout }))
-    }
-
-    fn of(domain_suffix: &str, source: Source) -> Self {
         Self {
             domain_suffix: domain_suffix.to_owned(),
-            source,
+            zone: None,
         }
     }
 
-    async fn srv(&self, name: &str) -> Result<Vec<SrvRecord>, DnsError> {
-        match &self.source {
-            Source::Simulated => Ok(vec![SrvRecord {
+    /// Creates a client that resolves from `records`.
+    pub fn with_zone(domain_suffix: &str, records: Vec<(String, DnsRecord)>) -> Self {
+        Self {
+            zone: Some(records),
+            ..Self::new(domain_suffix)
+        }
+    }
+
+    /// Returns the records of `name`, of both types.
+    fn look_up(&self, name: &str) -> Vec<DnsRecord> {
+        let Some(zone) = &self.zone else {
+            let host = SrvRecord {
                 priority: 0,
                 weight: 100,
                 port: 8080,
                 target: format!("node1.{name}"),
-            }]),
-            Source::Zone(zone) => zone.srv(name),
-            Source::Server(resolver) => resolver.srv(name).await,
-        }
-    }
-
-    async fn addresses(&self, name: &str) -> Result<Vec<IpAddr>, DnsError> {
-        match &self.source {
-            Source::Simulated => Ok(vec![IpAddr::from([127, 0, 0, 1])]),
-            Source::Zone(zone) => zone.addresses(name),
-            Source::Server(resolver) => resolver.addresses(name).await,
-        }
-    }
-
-    /// Resolves a service's SRV records to endpoints, sorted by ascending priority and then
-    /// descending weight. Targets that cannot be resolved are skipped.
-    ///
-    /// # Errors
-    ///
-    /// Fails if there are no endpoints, with the error of a failed query or else `NotFound`.
-    pub async fn discover_srv(&self, service: &str) -> Result<Vec<ServiceEndpoint>, DnsError> {
-        let mut records = self.srv(&format!("_{service}._tcp.{}", self.domain_suffix)).await?;
-        records.sort_by_key(|record| (record.priority, u16::MAX - record.weight));
-        let mut endpoints = Vec::new();
-        let mut failure = DnsError::NotFound;
-        for record in records {
-            let addresses = match self.addresses(&record.target).await {
-                Err(DnsError::NotFound) => continue,
-                Err(error) => {
-                    failure = error;
-                    continue;
-                }
-                Ok(addresses) => addresses,
             };
-            endpoints.extend(addresses.into_iter().map(|address| ServiceEndpoint {
-                address,
-                port: record.port,
-                priority: record.priority,
-                weight: record.weight,
-            }));
-        }
-        if endpoints.is_empty() {
-            return Err(failure);
-        }
-        Ok(endpoints)
+            return vec![DnsRecord::Srv(host), DnsRecord::Address(IpAddr::from([127, 0, 0, 1]))];
+        };
+
+        let matching = zone.iter().filter(|(owner, _)| owner.eq_ignore_ascii_case(name));
+        matching.map(|(_, record)| record.clone()).collect()
     }
 
-    /// Returns the addresses of `service.domain`.
-    ///
-    /// # Errors
-    ///
-    /// Returns `NotFound` if there are none, or the error of a failed query.
+    fn addresses(&self, name: &str) -> Vec<IpAddr> {
+        let mut addresses = Vec::new();
+        for record in self.look_up(name) {
+            if let DnsRecord::Address(address) = record {
+                addresses.push(address);
+            }
+        }
+        addresses
+    }
+
+    /// Resolves a service's SRV records to endpoints, by ascending priority. Returns `NotFound` if
+    /// no target has an address.
+    pub async fn discover_srv(&self, service: &str) -> Result<Vec<ServiceEndpoint>, DnsError> {
+        let mut endpoints = Vec::new();
+        for record in self.look_up(&format!("_{service}._tcp.{}", self.domain_suffix)) {
+            let DnsRecord::Srv(record) = record else { continue };
+            for address in self.addresses(&record.target) {
+                endpoints.push(ServiceEndpoint {
+                    address,
+                    port: record.port,
+                    priority: record.priority,
+                    weight: record.weight,
+                });
+            }
+        }
+
+        endpoints.sort_by_key(|endpoint| endpoint.priority);
+        require_any(endpoints)
+    }
+
+    /// Returns the addresses of `service.domain`, or `NotFound`.
     pub async fn discover_a(&self, service: &str) -> Result<Vec<IpAddr>, DnsError> {
-        self.addresses(&format!("{service}.{}", self.domain_suffix)).await
+        require_any(self.addresses(&format!("{service}.{}", self.domain_suffix)))
     }
 
-    /// The name of a service in Kubernetes.
-    #[must_use]
+    /// Returns the name of a service in Kubernetes.
     pub fn kubernetes_dns(service: &str, namespace: &str) -> String {
         format!("{service}.{namespace}.svc.cluster.local")
     }
+}
+
+fn require_any<T>(found: Vec<T>) -> Result<Vec<T>, DnsError> {
+    if found.is_empty() {
+        return Err(DnsError::NotFound);
+    }
+    Ok(found)
 }

@@ -2,28 +2,18 @@
 
 use crate::consul::ConsulClient;
 use crate::dns::DnsServiceDiscovery;
-use crate::error::{ConsulError, DiscoveryError, DnsError, EtcdError};
 use crate::etcd::EtcdClient;
 use crate::registry::EtcdServiceRegistry;
-use std::net::{IpAddr, SocketAddr};
 
 /// The default etcd key prefix for services.
 const PREFIX: &str = "/services";
 
-/// Queries the configured backends concurrently and merges their results.
+/// Queries the configured backends and joins their results.
 #[derive(Default)]
 pub struct UnifiedDiscovery {
     etcd: Option<EtcdServiceRegistry>,
     consul: Option<ConsulClient>,
     dns: Option<DnsServiceDiscovery>,
-}
-
-/// Formats `address:port`, putting an IPv6 address in brackets.
-fn host_and_port(address: &str, port: u16) -> String {
-    match address.parse::<IpAddr>() {
-        Ok(address) => SocketAddr::new(address, port).to_string(),
-        Err(_) => format!("{address}:{port}"),
-    }
 }
 
 impl UnifiedDiscovery {
@@ -47,8 +37,9 @@ impl UnifiedDiscovery {
 
     /// Uses simulated DNS for `domain`.
     #[must_use]
-    pub fn with_dns(self, domain: &str) -> Self {
-        self.with_dns_client(DnsServiceDiscovery::new(domain))
+    pub fn with_dns(mut self, domain: &str) -> Self {
+        self.dns = Some(DnsServiceDiscovery::new(domain));
+        self
     }
 
     /// Uses the given etcd client, with services under `prefix`.
@@ -65,65 +56,24 @@ impl UnifiedDiscovery {
         self
     }
 
-    /// Uses the given DNS client.
-    #[must_use]
-    pub fn with_dns_client(mut self, dns: DnsServiceDiscovery) -> Self {
-        self.dns = Some(dns);
-        self
-    }
-
-    async fn ask_etcd(&self, service: &str) -> Result<Vec<String>, EtcdError> {
-        match &self.etcd {
-            Some(registry) => registry.discover(service).await,
-            None => Ok(Vec::new()),
-        }
-    }
-
-    async fn ask_consul(&self, service: &str) -> Result<Vec<String>, ConsulError> {
-        let Some(client) = &self.consul else {
-            return Ok(Vec::new());
-        };
-        let found = client.healthy_services(service).await?;
-        let address = |service: &crate::ConsulService| host_and_port(&service.address, service.port);
-        Ok(found.iter().map(address).collect())
-    }
-
-    async fn ask_dns(&self, service: &str) -> Result<Vec<String>, DnsError> {
-        let Some(dns) = &self.dns else {
-            return Ok(Vec::new());
-        };
-        // An unknown service is an empty result, not a backend failure.
-        let found = match dns.discover_srv(service).await {
-            Err(DnsError::NotFound) => Vec::new(),
-            answer => answer?,
-        };
-        let address = |endpoint: &crate::ServiceEndpoint| SocketAddr::new(endpoint.address, endpoint.port).to_string();
-        Ok(found.iter().map(address).collect())
-    }
-
-    /// Returns a service's distinct `host:port` addresses from all backends, ignoring backends that
-    /// fail.
+    /// Returns a service's `host:port` addresses from all backends, ignoring backends that fail.
     pub async fn discover(&self, service: &str) -> Vec<String> {
-        self.discover_all(service).await.0
-    }
+        let mut addresses = Vec::new();
+        if let Some(registry) = &self.etcd {
+            addresses.extend(registry.discover(service).await.unwrap_or_default());
+        }
 
-    /// Like [`discover`](Self::discover), but also returns the errors of the backends that failed.
-    pub async fn discover_all(&self, service: &str) -> (Vec<String>, Vec<DiscoveryError>) {
-        let (etcd, consul, dns) = tokio::join!(self.ask_etcd(service), self.ask_consul(service), self.ask_dns(service));
-        let answers = [
-            etcd.map_err(DiscoveryError::Etcd),
-            consul.map_err(DiscoveryError::Consul),
-            dns.map_err(DiscoveryError::Dns),
-        ];
-        let (mut addresses, mut errors) = (Vec::new(), Vec::new());
-        for answer in answers {
-            match answer {
-                Ok(found) => addresses.extend(found),
-                Err(error) => errors.push(error),
+        if let Some(consul) = &self.consul {
+            for instance in consul.healthy_services(service).await.unwrap_or_default() {
+                addresses.push(format!("{}:{}", instance.address, instance.port));
             }
         }
-        let mut seen = std::collections::HashSet::new();
-        addresses.retain(|address| seen.insert(address.clone()));
-        (addresses, errors)
+
+        if let Some(dns) = &self.dns {
+            for endpoint in dns.discover_srv(service).await.unwrap_or_default() {
+                addresses.push(format!("{}:{}", endpoint.address, endpoint.port));
+            }
+        }
+        addresses
     }
 }
