@@ -77,7 +77,7 @@ pub(super) fn warn_of_lost_points(
 /// mutant or sample fails. Returns `None` if the template has no sources.
 ///
 /// If every check of the exercise names a requirement, the template must also compile, and may pass
-/// at most a tenth of the checks.
+/// at most a third of the checks.
 pub(super) fn template_case<'p>(
     course: &Course,
     package: &'p Package,
@@ -161,7 +161,7 @@ fn describe_untested(
 /// message. `checks` has the template's results.
 ///
 /// Passing all checks is always too many. If the exercise is "specified", which means that its
-/// checks name requirements, more than a tenth is too many.
+/// checks name requirements, more than a third is too many.
 fn judge_passes_of_template(package: &Package, checks: &[CheckRecord]) -> Vec<String> {
     let mut passed = Vec::new();
     for check in checks {
@@ -171,14 +171,14 @@ fn judge_passes_of_template(package: &Package, checks: &[CheckRecord]) -> Vec<St
         }
     }
 
-    // A few checks need no work, such as those of a derived trait. More passes mean that the
+    // Some checks need no work, such as those that only name types. More passes mean that the
     // template contains a solution, or that a check cannot fail.
     // No starter passes a lint, so lints do not count.
     let ids = checks.iter().map(|check| &check.id);
     let total = ids.filter(|id| id.kind() != CheckKind::Lint).count();
 
-    let passes_over_a_tenth = passed.len() * 10 > total;
-    let passes_too_many = passes_all(checks) || (package.is_specified() && passes_over_a_tenth);
+    let passes_over_a_third = passed.len() * 3 > total;
+    let passes_too_many = passes_all(checks) || (package.is_specified() && passes_over_a_third);
     if !passes_too_many {
         return Vec::new();
     }

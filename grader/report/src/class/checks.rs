@@ -114,9 +114,9 @@ impl ExerciseStats {
     /// Records the verdicts of one student, whose index in the class's table is `row`. Returns the
     /// checks that did not pass, as sorted indices into `self.checks`.
     fn record_checks(&mut self, row: usize, exercise: &ExerciseScore) -> Vec<usize> {
-        // The unchanged starter code may pass up to a tenth of the checks, so only a student who
+        // The unchanged starter code may pass up to a third of the checks, so only a student who
         // passes more has certainly begun the exercise.
-        let is_started = exercise.passed() * 10 > exercise.checks.len();
+        let is_started = exercise.passed() * 3 > exercise.checks.len();
 
         let mut failed = Vec::new();
 
