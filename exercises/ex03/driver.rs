@@ -2,15 +2,13 @@
 
 mod slots;
 
-use std::cmp::Ordering;
 use std::hash::{Hash, Hasher};
 use std::mem;
-use std::ops::Range;
 use std::thread::sleep;
 use std::time::Duration;
 
 use ex03::{CRDT, GCounter, LWWMap, LWWRegister, ORSet, PNCounter, Timestamp};
-use ex03_protocol::{Order, PAUSE_MS, Registry, Slot, Stamp, Turns, counter_id, replica_id};
+use ex03_protocol::{Registry, Slot, Stamp, Turns, counter_id};
 use runner::sorting::sort;
 use slots::Slots;
 
@@ -43,13 +41,6 @@ fn new_pncounter(_: String) -> PNCounter {
     PNCounter::new()
 }
 
-fn to_timestamp(stamp: Stamp) -> Timestamp {
-    Timestamp {
-        time: stamp.time,
-        replica: stamp.replica,
-    }
-}
-
 fn to_stamp(timestamp: &Timestamp) -> Stamp {
     Stamp {
         time: timestamp.time,
@@ -57,48 +48,7 @@ fn to_stamp(timestamp: &Timestamp) -> Stamp {
     }
 }
 
-/// Returns the merge of the replicas with the numbers `writers`, each of which has inserted `"0"`.
-/// The function merges halves, because one replica at a time would take quadratic time.
-fn merge_writers(writers: Range<u32>) -> ORSet<Key> {
-    if writers.len() <= 1 {
-        let mut set = ORSet::new(format!("writer-{}", writers.start));
-        set.insert(Key(0.to_string()));
-        return set;
-    }
-
-    let middle = writers.start.midpoint(writers.end);
-    let mut set = merge_writers(writers.start..middle);
-    set.merge(&merge_writers(middle..writers.end));
-    set
-}
-
 impl Registry for Driver {
-    fn stamp_replica(&mut self, replica: String) -> String {
-        Timestamp::new(replica).replica
-    }
-
-    fn stamp_increment(&mut self, stamp: Stamp) -> Stamp {
-        let mut timestamp = to_timestamp(stamp);
-        timestamp.increment();
-        to_stamp(&timestamp)
-    }
-
-    fn stamp_compare(&mut self, left: Stamp, right: Stamp) -> Order {
-        match to_timestamp(left).cmp(&to_timestamp(right)) {
-            Ordering::Less => Order::Less,
-            Ordering::Equal => Order::Equal,
-            Ordering::Greater => Order::Greater,
-        }
-    }
-
-    fn stamp_is_less(&mut self, left: Stamp, right: Stamp) -> bool {
-        to_timestamp(left) < to_timestamp(right)
-    }
-
-    fn stamp_is_equal(&mut self, left: Stamp, right: Stamp) -> bool {
-        to_timestamp(left) == to_timestamp(right)
-    }
-
     fn gcounter_increment(&mut self, slot: Slot, id: u8) {
         if let Some(counter) = self.gcounters.writer(slot, new_gcounter) {
             counter.increment(&counter_id(slot, id));
@@ -169,8 +119,8 @@ impl Registry for Driver {
         self.pncounters.get(slot, new_pncounter).value()
     }
 
-    fn pause(&mut self) {
-        sleep(Duration::from_millis(PAUSE_MS));
+    fn pause(&mut self, ms: u8) {
+        sleep(Duration::from_millis(u64::from(ms)));
     }
 
     fn register_set(&mut self, slot: Slot, value: u32) {
@@ -277,12 +227,6 @@ impl Registry for Driver {
         }
     }
 
-    fn map_remove_present(&mut self, slot: Slot, key: String) {
-        if self.map_get(slot, key.clone()).is_some() {
-            self.map_remove(slot, key);
-        }
-    }
-
     fn map_get(&mut self, slot: Slot, key: String) -> Option<u32> {
         self.maps.get(slot, LWWMap::new).get(&Key(key)).copied()
     }
@@ -316,31 +260,6 @@ impl Registry for Driver {
         }
     }
 
-    fn pncounter_decrement_many(&mut self, slot: Slot, count: u32) {
-        if let Some(counter) = self.pncounters.writer(slot, new_pncounter) {
-            for number in 0..count {
-                counter.decrement(&format!("{slot}-{number}"));
-            }
-        }
-    }
-
-    fn pncounter_repeat(&mut self, slot: Slot, count: u32) {
-        if let Some(counter) = self.pncounters.writer(slot, new_pncounter) {
-            let id = replica_id(slot);
-            for _ in 0..count {
-                counter.increment(&id);
-            }
-        }
-    }
-
-    fn register_set_many(&mut self, slot: Slot, count: u32) {
-        if let Some(register) = self.registers.writer(slot, LWWRegister::new) {
-            for number in 0..count {
-                register.set(number);
-            }
-        }
-    }
-
     fn set_insert_many(&mut self, slot: Slot, count: u32) {
         for number in 0..count {
             self.set_insert(slot, number.to_string());
@@ -363,63 +282,12 @@ impl Registry for Driver {
         values.all(|number| self.set_contains(slot, number.to_string()))
     }
 
-    fn set_repeat(&mut self, slot: Slot, count: u32) {
-        for _ in 0..count {
-            self.set_insert(slot, 0.to_string());
-        }
-    }
-
-    fn set_merge_writers(&mut self, slot: Slot, count: u32) {
-        let writers = merge_writers(0..count);
-        self.sets.get(slot, ORSet::new).merge(&writers);
-    }
-
-    fn set_merge_many(&mut self, slot: Slot, other: Slot, count: u32) {
-        for _ in 0..count {
-            self.set_merge(slot, other);
-        }
-    }
-
-    fn map_merge_many(&mut self, slot: Slot, other: Slot, count: u32) {
-        for _ in 0..count {
-            self.map_merge(slot, other);
-        }
-    }
-
-    fn map_insert_many(&mut self, slot: Slot, count: u32, keys: u32) {
-        for value in 0..count {
-            let key = value % keys.max(1);
-            self.map_insert(slot, key.to_string(), value);
-        }
-    }
-
-    fn map_remove_many(&mut self, slot: Slot, count: u32) {
-        for number in 0..count {
-            self.map_remove(slot, number.to_string());
-        }
-    }
-
-    fn map_count(&mut self, slot: Slot, count: u32) -> usize {
-        let has_value = |number: &u32| self.map_get(slot, number.to_string()).is_some();
-        (0..count).filter(has_value).count()
-    }
-
     fn set_churn(&mut self, slot: Slot, count: u32) {
         if let Some(set) = self.sets.writer(slot, ORSet::new) {
             for number in 0..count {
                 let value = Key(format!("t{number}"));
                 set.insert(value.clone());
                 set.remove(&value);
-            }
-        }
-    }
-
-    fn map_churn(&mut self, slot: Slot, count: u32) {
-        if let Some(map) = self.maps.writer(slot, LWWMap::new) {
-            for number in 0..count {
-                let key = Key(format!("t{number}"));
-                map.insert(key.clone(), number);
-                map.remove(&key);
             }
         }
     }

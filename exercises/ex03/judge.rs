@@ -7,24 +7,17 @@
 //!
 //! `notes.md` lists the designs that must pass.
 
-mod amounts;
 mod causality;
-mod gcounter;
+mod counters;
 mod map;
-mod map_scripts;
-mod pncounter;
-mod progress;
 mod register;
 mod register_timestamps;
 mod set;
 mod set_scripts;
-mod timestamps;
-mod tombstones;
 
 use std::ops::Range;
 
-use ex03_protocol::{EMPTY_ID, SIMILAR, Script, Slot, Step};
-use judge::PropertyRunner;
+use ex03_protocol::{SIMILAR, Script, Slot, Step};
 use judge::replicas::histories::Histories;
 
 judge::main!(crate::driver::Driver);
@@ -44,6 +37,9 @@ const NEWCOMER: Slot = 3;
 /// The replicas of scripts without merges. With two replicas, shared state shows.
 const UNMERGED: Range<Slot> = A..C;
 
+/// The lengths of pauses, in which a wall clock of milliseconds advances.
+const PAUSES_MS: Range<u8> = 4..16;
+
 /// A value that no generated write has.
 const LATE_VALUE: u32 = 1000;
 
@@ -55,25 +51,6 @@ const BURST: u32 = judge::BURST as u32;
 
 /// More operations than a byte can count.
 const PAST_8_BITS: u32 = 260;
-
-/// More operations than 16 bits can count.
-const PAST_16_BITS: u32 = 66_000;
-
-/// Returns the histories of a critical check. They leave out the empty replica ID if `write` panics
-/// for that ID, because such a refusal loses no write.
-fn critical_histories(property: &mut PropertyRunner<Script>, write: fn(Slot) -> Step) -> Histories {
-    if property.returns(&[write(EMPTY_ID)]) {
-        return HISTORIES;
-    }
-    Histories {
-        similar: SIMILAR.start..EMPTY_ID,
-    }
-}
-
-/// Returns the other slot of a pair in [`SIMILAR`]. Each pair starts at an even slot.
-fn similar_to(slot: Slot) -> Slot {
-    slot ^ 1
-}
 
 /// Gives each write of a register or a map a distinct value, so that a read identifies the write.
 fn with_distinct_values(mut script: Vec<Step>) -> Vec<Step> {

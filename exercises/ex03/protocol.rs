@@ -4,7 +4,7 @@
 //! for maps. An unused slot holds a new replica, named after the slot. A copy is a message: the
 //! driver ignores writes to a copy, so two writers never share a replica ID.
 //!
-//! *Numbered* values and keys are the strings `"0"`, `"1"` and so on.
+//! *Numbered* values are the strings `"0"`, `"1"` and so on.
 
 // This file is a crate root; the inline module places its parts in `protocol/`.
 mod protocol {
@@ -12,12 +12,9 @@ mod protocol {
     pub mod lines;
 }
 
-pub use protocol::ids::{EMPTY_ID, SIMILAR, Slot, counter_id, replica_id};
+pub use protocol::ids::{SIMILAR, Slot, counter_id, replica_id};
 use protocol::lines::{self, element};
 use serde::{Deserialize, Serialize};
-
-/// The length of the step `pause`, in milliseconds.
-pub const PAUSE_MS: u64 = 2;
 
 /// A `Timestamp`, in the order of R1.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -26,17 +23,6 @@ pub struct Stamp {
     pub time: u64,
     /// The replica ID.
     pub replica: String,
-}
-
-/// The result of comparing two timestamps with `cmp`.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Order {
-    /// The first is smaller.
-    Less,
-    /// They are equal.
-    Equal,
-    /// The first is larger.
-    Greater,
 }
 
 /// The way in which two registers share the writes of the step `register_rounds`.
@@ -51,25 +37,6 @@ pub enum Turns {
 runner::protocol! {
     /// Replicas by type and number.
     pub trait Registry {
-        /// Returns the replica ID of a new timestamp.
-        fn stamp_replica(replica: String) -> String => "Timestamp::new({replica:?}.into()).replica";
-        /// Returns a timestamp after `increment`.
-        fn stamp_increment(stamp: Stamp) -> Stamp => {
-            format!("let mut stamp = {}; stamp.increment(); stamp", lines::timestamp(stamp))
-        };
-        /// Compares two timestamps with `cmp`.
-        fn stamp_compare(left: Stamp, right: Stamp) -> Order => {
-            format!("{}.cmp(&{})", lines::timestamp(left), lines::timestamp(right))
-        };
-        /// Compares two timestamps with `<`.
-        fn stamp_is_less(left: Stamp, right: Stamp) -> bool => {
-            format!("{} < {}", lines::timestamp(left), lines::timestamp(right))
-        };
-        /// Compares two timestamps with `==`.
-        fn stamp_is_equal(left: Stamp, right: Stamp) -> bool => {
-            format!("{} == {}", lines::timestamp(left), lines::timestamp(right))
-        };
-
         /// Adds 1 under the slot's ID with the number `id`. See [`counter_id`].
         fn gcounter_increment(slot: Slot, id: u8) => { format!("g{slot}.increment({});", lines::id(*slot, *id)) };
         /// Adds `amount`.
@@ -102,13 +69,6 @@ runner::protocol! {
         fn pncounter_decrement_by(slot: Slot, id: u8, amount: u64) => {
             format!("p{slot}.decrement_by({}, {amount});", lines::id(*slot, *id))
         };
-        /// Subtracts 1 under each of `count` replica IDs.
-        fn pncounter_decrement_many(slot: Slot, count: u32) =>
-            "for i in 0..{count} {{ p{slot}.decrement(&format!(\"{slot}-{{i}}\")); }}";
-        /// Adds 1 under the slot's own ID, `count` times.
-        fn pncounter_repeat(slot: Slot, count: u32) => {
-            format!("for _ in 0..{count} {{ p{slot}.increment({}); }}", lines::id(*slot, 0))
-        };
         /// Merges another state.
         fn pncounter_merge(slot: Slot, other: Slot) => { lines::merge('p', *slot, *other) };
         /// Copies a state.
@@ -116,13 +76,11 @@ runner::protocol! {
         /// Returns the total.
         fn pncounter_value(slot: Slot) -> i64 => "p{slot}.value()";
 
-        /// Sleeps for [`PAUSE_MS`].
-        fn pause() => { format!("sleep(Duration::from_millis({PAUSE_MS}));") };
+        /// Sleeps for `ms` milliseconds.
+        fn pause(ms: u8) => "sleep(Duration::from_millis({ms}));";
 
         /// Writes a value.
         fn register_set(slot: Slot, value: u32) => "r{slot}.set({value});";
-        /// Writes `count` times.
-        fn register_set_many(slot: Slot, count: u32) => "for i in 0..{count} {{ r{slot}.set(i); }}";
         /// Returns the value.
         fn register_get(slot: Slot) -> Option<u32> => "r{slot}.get()";
         /// Returns the timestamp of the winning write.
@@ -167,14 +125,6 @@ runner::protocol! {
         /// present.
         fn set_contains_many(slot: Slot, count: u32, stride: usize) -> bool =>
             "(0..{count}).step_by({stride}).all(|i| s{slot}.contains(&i.to_string()))";
-        /// Inserts the first numbered value `count` times.
-        fn set_repeat(slot: Slot, count: u32) => "for _ in 0..{count} {{ s{slot}.insert(0.to_string()); }}";
-        /// Merges `count` new replicas, each of which has inserted the first numbered value.
-        fn set_merge_writers(slot: Slot, count: u32) =>
-            "s{slot}.merge(&writers); // the merge of {count} new replicas, each of which has inserted \"0\"";
-        /// Merges another state `count` times.
-        fn set_merge_many(slot: Slot, other: Slot, count: u32) =>
-            "for _ in 0..{count} {{ s{slot}.merge(&s{other}); }}";
         /// Inserts and removes `count` values that are not numbered values, one at a time.
         fn set_churn(slot: Slot, count: u32) => {
             let calls = format!("s{slot}.insert(value.clone()); s{slot}.remove(&value);");
@@ -185,10 +135,6 @@ runner::protocol! {
         fn map_insert(slot: Slot, key: String, value: u32) => { format!("m{slot}.insert({}, {value});", element(key)) };
         /// Removes a key.
         fn map_remove(slot: Slot, key: String) => { format!("m{slot}.remove(&{});", element(key)) };
-        /// Removes a key if it has a value.
-        fn map_remove_present(slot: Slot, key: String) => {
-            format!("if m{slot}.get(&{0}).is_some() {{ m{slot}.remove(&{0}); }}", element(key))
-        };
         /// Returns the value of a key.
         fn map_get(slot: Slot, key: String) -> Option<u32> => { format!("m{slot}.get(&{})", element(key)) };
         /// Returns whether a key has a value.
@@ -199,23 +145,6 @@ runner::protocol! {
         fn map_merge(slot: Slot, other: Slot) => { lines::merge('m', *slot, *other) };
         /// Copies a state.
         fn map_copy(slot: Slot, copy: Slot) => "let mut m{copy} = m{slot}.clone();";
-
-        /// Writes `count` times, cycling through `keys` numbered keys.
-        fn map_insert_many(slot: Slot, count: u32, keys: u32) =>
-            "for i in 0..{count} {{ m{slot}.insert((i % {keys}).to_string(), i); }}";
-        /// Removes `count` numbered keys.
-        fn map_remove_many(slot: Slot, count: u32) => "for i in 0..{count} {{ m{slot}.remove(&i.to_string()); }}";
-        /// Counts how many of `count` numbered keys have a value.
-        fn map_count(slot: Slot, count: u32) -> usize =>
-            "(0..{count}).filter_map(|i| m{slot}.get(&i.to_string())).count()";
-        /// Merges another state `count` times.
-        fn map_merge_many(slot: Slot, other: Slot, count: u32) =>
-            "for _ in 0..{count} {{ m{slot}.merge(&m{other}); }}";
-        /// Inserts and removes `count` keys that are not numbered keys, one at a time.
-        fn map_churn(slot: Slot, count: u32) => {
-            let calls = format!("m{slot}.insert(key.clone(), i); m{slot}.remove(&key);");
-            format!("for i in 0..{count} {{ let key = format!(\"t{{i}}\"); {calls} }}")
-        };
     }
     setup = declare_variables;
 }

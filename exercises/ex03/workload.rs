@@ -1,9 +1,9 @@
-//! The workloads of the budgets: merging large, overlapping sets and counters.
+//! The workload of the budget: merging overlapping sets.
 
-use ex03::{CRDT, GCounter, ORSet};
+use ex03::{CRDT, ORSet};
 use runner::Work;
 
-runner::workloads! { merge_sets, merge_counters }
+runner::workloads! { merge_sets }
 
 /// A replica merges the state of another replica. Each has inserted `size` values, and half of the
 /// values are common. The sender has observed the receiver's insertions, and both have since
@@ -32,26 +32,5 @@ fn merge_sets(size: usize) -> Work {
         let mut receiver = receiver.clone();
         receiver.merge(&sender);
         probes.iter().map(|value| u64::from(receiver.contains(value))).sum()
-    })
-}
-
-/// A counter merges another; each knows two thirds of `size` replicas.
-fn merge_counters(size: usize) -> Work {
-    let names: Vec<String> = (0..size).map(|number| format!("replica-{number}")).collect();
-
-    let mut receiver = GCounter::new();
-    for name in &names[..size * 2 / 3] {
-        receiver.increment(name);
-    }
-
-    let mut sender = GCounter::new();
-    for name in &names[size / 3..] {
-        sender.increment_by(name, 2);
-    }
-
-    runner::work(move || {
-        let mut receiver = receiver.clone();
-        receiver.merge(&sender);
-        receiver.value()
     })
 }

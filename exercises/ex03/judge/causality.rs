@@ -20,8 +20,7 @@ pub fn keeps_replicas_and_messages_apart(case: &Case<'_>) -> bool {
         | Step::set_remove { slot, .. }
         | Step::set_remove_present { slot, .. }
         | Step::map_insert { slot, .. }
-        | Step::map_remove { slot, .. }
-        | Step::map_remove_present { slot, .. } => Some((slot, false)),
+        | Step::map_remove { slot, .. } => Some((slot, false)),
         Step::register_copy { copy, .. } | Step::set_copy { copy, .. } | Step::map_copy { copy, .. } => {
             Some((copy, true))
         }
@@ -45,7 +44,7 @@ pub fn one_order_explains_all_reads(case: &Case<'_>) -> Result<(), Violation> {
         match (step, response) {
             (Step::register_set { slot, value }, _) => is_distinct = writes.value(at, *slot, REGISTER_KEY, *value),
             (Step::map_insert { slot, key, value }, _) => is_distinct = writes.value(at, *slot, key, *value),
-            (Step::map_remove { slot, key } | Step::map_remove_present { slot, key }, _) => {
+            (Step::map_remove { slot, key }, _) => {
                 writes.removal(at, *slot, key);
             }
             (Step::register_merge { slot, other } | Step::map_merge { slot, other }, _) => writes.merge(*slot, *other),

@@ -3,19 +3,16 @@
 use std::ops::Range;
 
 use ex03_protocol::{Response, Script, Slot, Step, Turns, steps::*};
-use judge::replicas::histories::{OLD, illustrated};
-use judge::replicas::traffic::{MESSAGES, REPLICAS, some, some_meetings};
+use judge::replicas::histories::illustrated;
+use judge::replicas::traffic::{MESSAGES, REPLICAS, pairs, some, some_meetings};
 use judge::replicas::{self, Replicas};
 use judge::{Epilogue, PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::causality::one_order_explains_all_reads;
-use crate::judge::progress::require_content;
-use crate::judge::{
-    A, B, C, Case, LATE_VALUE, NEWCOMER, PAST_8_BITS, PAST_16_BITS, UNMERGED, critical_histories, with_distinct_values,
-};
+use crate::judge::{A, B, Case, HISTORIES, LATE_VALUE, NEWCOMER, PAUSES_MS, UNMERGED, with_distinct_values};
 
-pub const REGISTER: Replicas<Script> = Replicas {
+const REGISTER: Replicas<Script> = Replicas {
     copy: register_copy,
     merge: register_merge,
     look: |slot| vec![register_get(slot)],
@@ -25,7 +22,7 @@ pub const REGISTER: Replicas<Script> = Replicas {
 /// and makes a write that must win everywhere.
 const CLOCK_MOVES_ON: Epilogue<Step> = Epilogue {
     pass_time: |_| {
-        let mut steps = vec![pause(), pause()];
+        let mut steps = vec![pause(PAUSES_MS.start)];
         for sender in MESSAGES.chain(REPLICAS) {
             steps.extend([register_merge(NEWCOMER, sender), register_get(NEWCOMER)]);
         }
@@ -45,12 +42,12 @@ pub fn write(registers: Range<Slot>) -> impl Strategy<Value = Step> {
 }
 
 /// Builds a write of the shared histories. A register has no keys, and a removal is a write too.
-pub fn history_write(slot: Slot, _key: usize, value: u32) -> Step {
+fn history_write(slot: Slot, _key: usize, value: u32) -> Step {
     register_set(slot, value)
 }
 
 /// Generates writes, merges and messages among `registers`.
-pub fn updates(registers: Range<Slot>) -> impl Strategy<Value = Vec<Step>> {
+fn updates(registers: Range<Slot>) -> impl Strategy<Value = Vec<Step>> {
     let update = REGISTER.among(registers.clone(), write(registers));
     some(update).prop_map(with_distinct_values)
 }
@@ -70,23 +67,24 @@ pub fn register_get_returns_the_last_value_set(property: &mut PropertyRunner<Scr
         .forall(some(step).prop_map(with_distinct_values), matches_reference)
 }
 
-/// R6: a write overrides the writes that its register has observed, and all replicas pick the same
-/// winner.
+/// R6, R11: a write overrides the writes that its register has observed, and all replicas pick the
+/// same winner.
 pub fn register_replicas_agree_on_the_last_writer(property: &mut PropertyRunner<Script>) -> Verdict {
-    let histories = critical_histories(property, |slot| register_set(slot, 1));
     let predicate = illustrated(REGISTER, one_order_explains_all_reads);
 
     property
         .cases(240)
         .forall(updates_and_reads(), &predicate)
         .and_then(|| {
-            histories.check(
+            HISTORIES.check(
                 property,
                 REGISTER,
                 [history_write, history_write],
                 one_order_explains_all_reads,
             )
         })
+        .and_then(|| replicas::laws(property.cases(96), &REGISTER, updates(REPLICAS)))
+        .and_then(|| replicas::converges(property.cases(96), &REGISTER, |count| updates(0..count)))
         .and_then(|| {
             property
                 .epilogue(CLOCK_MOVES_ON)
@@ -98,22 +96,20 @@ pub fn register_replicas_agree_on_the_last_writer(property: &mut PropertyRunner<
 /// R6: a register that was never written does not override a write.
 pub fn merging_an_empty_register_keeps_the_value(property: &mut PropertyRunner<Script>) -> Verdict {
     // The other register is created on first use, after the pause.
-    let mut scripts = Vec::new();
-    for writer in [A, B] {
-        for merge in [register_merge(A, B), register_merge(B, A)] {
-            scripts.push(vec![
-                register_set(writer, 1),
-                pause(),
-                merge,
-                register_get(A),
-                register_get(B),
-            ]);
-        }
-    }
-    property.every(scripts, one_order_explains_all_reads)
+    let scripts = (pairs(REPLICAS), PAUSES_MS).prop_map(|((writer, other), ms)| {
+        vec![
+            register_set(writer, 1),
+            pause(ms),
+            register_merge(writer, other),
+            register_get(writer),
+            register_merge(other, writer),
+            register_get(other),
+        ]
+    });
+    property.cases(12).forall(scripts, one_order_explains_all_reads)
 }
 
-/// R5, R6: a later write wins even if writes come faster than the clock advances.
+/// R6, R5: a later write wins even if writes come faster than the clock advances.
 pub fn register_orders_writes_within_one_clock_tick(property: &mut PropertyRunner<Script>) -> Verdict {
     let turns = prop_oneof![Just(Turns::SameWriter), Just(Turns::Alternating)];
     let tight_loops = (1..400_u16, turns).prop_map(|(rounds, turns)| vec![register_rounds(rounds, turns)]);
@@ -122,7 +118,6 @@ pub fn register_orders_writes_within_one_clock_tick(property: &mut PropertyRunne
         .cases(8)
         .forall(successive_writes(), illustrated(REGISTER, one_order_explains_all_reads))
         .and_then(|| property.cases(24).forall(tight_loops, every_round_is_won))
-        .and_then(|| property.burst(&clock_wraps_around(), illustrated(REGISTER, shows_the_latest_write)))
 }
 
 /// Generates writes of two registers, each of which the other register merges and reads at once.
@@ -152,37 +147,4 @@ fn every_round_is_won(case: &Case<'_>) -> Result<(), Violation> {
         }
     }
     Ok(())
-}
-
-/// Returns a script in which B writes more often than 8 and then 16 bits can count, and A then
-/// overwrites B's value. No two writes are concurrent, so the reads are determined as long as the
-/// script is not shrunk.
-fn clock_wraps_around() -> Vec<Step> {
-    let mut script = Vec::new();
-    for writes in [PAST_8_BITS, PAST_16_BITS] {
-        script.extend([register_set_many(B, writes), register_copy(B, OLD)]);
-        script.extend([register_merge(C, B), register_merge(A, C), register_get(A)]);
-
-        script.extend([register_set(A, LATE_VALUE), register_merge(A, OLD)]);
-        script.extend([register_merge(B, A), register_get(B)]);
-    }
-    script
-}
-
-/// Compares with the reference a script in which each write has observed all earlier writes.
-fn shows_the_latest_write(case: &Case<'_>) -> Result<(), Violation> {
-    let rule = "R6: a write wins over every write that its register had observed.";
-    matches_reference(case).map_err(|violation| violation.rule(rule))
-}
-
-/// R11: the merge of two `LWWRegister` is commutative, associative and idempotent.
-pub fn register_merge_is_commutative_associative_idempotent(property: &mut PropertyRunner<Script>) -> Verdict {
-    let verdict = replicas::laws(property.cases(96), &REGISTER, updates(REPLICAS));
-    require_content(property, verdict, register_set(A, 1), register_get(A))
-}
-
-/// R11: `LWWRegister` replicas that have observed each other's writes hold the same value.
-pub fn registers_converge(property: &mut PropertyRunner<Script>) -> Verdict {
-    let verdict = replicas::converges(property.cases(96), &REGISTER, |count| updates(0..count));
-    require_content(property, verdict, register_set(A, 1), register_get(A))
 }

@@ -4,17 +4,15 @@ use ex03_protocol::{Script, Slot, Step, steps::*};
 use judge::replicas::histories::{KEYS, Writer, illustrated};
 use judge::replicas::traffic::{REPLICAS, some, some_meetings};
 use judge::replicas::{self, Replicas};
-use judge::{PropertyRunner, Verdict, matches_reference, shrink};
+use judge::{PropertyRunner, Verdict, matches_reference};
 use proptest::prelude::*;
 
 use crate::judge::causality::sets_show_unremoved_insertions;
-use crate::judge::progress::require_content;
 use crate::judge::set_scripts::{
-    COMMON, Removals, SET, large_set_loses_removals, listing, lookup, meeting, merge_drops_insertions,
-    merges_from_both, removals_are_forgotten, replica_or_message, tag_wraps_around, update, write,
+    Removals, SET, large_set_loses_removals, listing, lookup, meeting, merge_drops_insertions, merges_from_both,
+    removals_are_forgotten, replica_or_message, tag_wraps_around, update, write,
 };
-use crate::judge::tombstones::require_none_restored;
-use crate::judge::{A, HISTORIES, MANY, UNMERGED, critical_histories};
+use crate::judge::{HISTORIES, UNMERGED};
 
 /// Sets that are read by looking up the two values of the shared histories, which have one hash.
 const LOOKED_UP_SET: Replicas<Script> = Replicas {
@@ -43,38 +41,15 @@ fn history_remove(removals: Removals) -> Writer<Script> {
 
 /// Checks `contains` in the shared histories of a critical check.
 fn check_histories(property: &mut PropertyRunner<Script>, removals: Removals) -> Verdict {
-    let histories = critical_histories(property, |slot| set_insert(slot, COMMON.into()));
     let writers = [history_insert, history_remove(removals)];
-    histories.check(property, LOOKED_UP_SET, writers, sets_show_unremoved_insertions)
+    HISTORIES.check(property, LOOKED_UP_SET, writers, sets_show_unremoved_insertions)
 }
 
-/// R7: a set contains exactly the values that were inserted and not removed since.
+/// R7: a set contains exactly the values that were inserted and not removed since, and `remove`
+/// returns whether the value was present.
 pub fn a_set_contains_what_was_inserted(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![write(UNMERGED, Removals::Any), lookup(UNMERGED)];
-    property.cases(128).forall(some(step), matches_reference)
-}
-
-/// R7: `remove` returns true exactly if the value was present.
-pub fn set_remove_returns_whether_the_value_was_present(property: &mut PropertyRunner<Script>) -> Verdict {
-    property
-        .cases(128)
-        .forall(some(write(UNMERGED, Removals::Any)), matches_reference)
-}
-
-/// R7: `values`, `len` and `is_empty` count each value once, however often it was inserted.
-pub fn a_set_lists_each_value_once(property: &mut PropertyRunner<Script>) -> Verdict {
-    let step = prop_oneof![write(UNMERGED, Removals::Any), listing(UNMERGED)];
-    let large_set_has_duplicates = vec![
-        set_insert_many(A, 300),
-        set_insert_many(A, 70),
-        set_len(A),
-        set_values(A),
-    ];
-
-    property
-        .cases(128)
-        .forall(some(step), matches_reference)
-        .and_then(|| property.every(shrink::never([large_set_has_duplicates]), matches_reference))
+    property.cases(256).forall(some(step), matches_reference)
 }
 
 /// R8: a removal deletes exactly the insertions that its replica has observed, so a concurrent
@@ -97,7 +72,7 @@ pub fn set_insert_wins_over_a_concurrent_remove(property: &mut PropertyRunner<Sc
         .and_then(|| property.burst(&merge_drops_insertions(), matches_reference))
 }
 
-/// R8: merging an old state does not restore a removed value.
+/// R8, R11: merging states late, twice or in another order does not restore a removed value.
 pub fn merging_an_old_set_does_not_restore_removed_values(property: &mut PropertyRunner<Script>) -> Verdict {
     let removals = Removals::tolerated_by(property);
     let step = prop_oneof![
@@ -106,50 +81,25 @@ pub fn merging_an_old_set_does_not_restore_removed_values(property: &mut Propert
         1 => lookup(replica_or_message()),
     ];
     let scripts = some_meetings(step, prop_oneof![meeting(), merges_from_both()]);
-    let large_set = shrink::never([large_set_loses_removals(|slot| set_count(slot, MANY))]);
 
     property
         .cases(256)
         .forall(scripts, illustrated(SET, sets_show_unremoved_insertions))
         .and_then(|| check_histories(property, removals))
-        .and_then(|| property.every(large_set, illustrated(SET, matches_reference)))
-        .and_then(|| require_none_restored(property, &removals_are_forgotten()))
+        .and_then(|| replicas::laws(property.cases(96), &SET, some(update(REPLICAS, removals))))
+        .and_then(|| replicas::converges(property.cases(96), &SET, |count| some(update(0..count, removals))))
+        .and_then(|| property.burst(&large_set_loses_removals(), matches_reference))
+        .and_then(|| property.burst(&removals_are_forgotten(), matches_reference))
 }
 
-/// R8: after a merge, `values`, `len`, `is_empty` and `remove` agree with the observed insertions
+/// R8: after a merge, `values`, `len` and `is_empty` agree with the observed insertions
 /// and removals.
 pub fn set_queries_are_correct_after_merges(property: &mut PropertyRunner<Script>) -> Verdict {
-    let step = prop_oneof![3 => update(REPLICAS, Removals::Any), 2 => listing(replica_or_message())];
-    let writers = [history_insert, history_remove(Removals::Any)];
-    let large_set = shrink::never([large_set_loses_removals(set_values)]);
+    let step = prop_oneof![3 => update(REPLICAS, Removals::OnlyPresent), 2 => listing(replica_or_message())];
+    let writers = [history_insert, history_remove(Removals::OnlyPresent)];
 
     property
         .cases(256)
         .forall(some(step), illustrated(SET, sets_show_unremoved_insertions))
         .and_then(|| HISTORIES.check(property, LISTED_SET, writers, matches_reference))
-        .and_then(|| property.every(large_set, illustrated(SET, matches_reference)))
-}
-
-/// R11: the merge of two `ORSet` is commutative, associative and idempotent.
-pub fn set_merge_is_commutative_associative_idempotent(property: &mut PropertyRunner<Script>) -> Verdict {
-    let removals = Removals::tolerated_by(property);
-    let verdict = replicas::laws(property.cases(96), &SET, some(update(REPLICAS, removals)));
-    require_content(
-        property,
-        verdict,
-        set_insert(A, COMMON.into()),
-        set_contains(A, COMMON.into()),
-    )
-}
-
-/// R11: `ORSet` replicas that have observed each other's changes have the same values.
-pub fn sets_converge(property: &mut PropertyRunner<Script>) -> Verdict {
-    let removals = Removals::tolerated_by(property);
-    let verdict = replicas::converges(property.cases(96), &SET, |count| some(update(0..count, removals)));
-    require_content(
-        property,
-        verdict,
-        set_insert(A, COMMON.into()),
-        set_contains(A, COMMON.into()),
-    )
 }

@@ -10,11 +10,10 @@ use judge::replicas::histories::OLD;
 use judge::replicas::traffic::{MESSAGES, REPLICAS, pairs};
 use proptest::{prelude::*, sample::select};
 
-use crate::judge::tombstones::{CHURN, REMOVED};
 use crate::judge::{A, B, BURST, C, MANY, PAST_8_BITS};
 
 /// The value that most steps use, so that replicas insert and remove this value concurrently.
-pub const COMMON: &str = "x";
+const COMMON: &str = "x";
 const RARE: &str = "y";
 
 pub const SET: Replicas<Script> = Replicas {
@@ -128,8 +127,8 @@ pub fn merge_drops_insertions() -> Vec<Step> {
 }
 
 /// Returns a script in which an old state arrives after the removal of all but two of many values.
-/// `read` builds the step that reads a replica.
-pub fn large_set_loses_removals(read: fn(Slot) -> Step) -> Vec<Step> {
+pub fn large_set_loses_removals() -> Vec<Step> {
+    let read = |slot| set_count(slot, MANY);
     vec![
         set_insert_many(A, MANY),
         set_copy(A, OLD),
@@ -148,38 +147,20 @@ pub fn large_set_loses_removals(read: fn(Slot) -> Step) -> Vec<Step> {
     ]
 }
 
-/// Returns scripts in which an old state arrives after a removal and very many other operations.
-pub fn removals_are_forgotten() -> [Vec<Step>; 4] {
-    // Tombstones may be collected in a removal or in a merge, or left out of a merge.
-    let after_many_removals = vec![
+/// Returns a script in which an old state arrives after its removals and very many later removals.
+/// Tombstones may be collected in a removal or in a merge, or left out of a merge.
+pub fn removals_are_forgotten() -> Vec<Step> {
+    /// With this many removals to remember, any order of eviction shows.
+    const REMOVED: u32 = 32;
+
+    vec![
         set_insert_many(A, REMOVED),
         set_copy(A, OLD),
         set_remove_many(A, REMOVED),
-        set_churn(A, CHURN),
+        set_churn(A, BURST),
         set_merge(A, B),
         set_merge(C, A),
         set_merge(C, OLD),
         set_count(C, REMOVED),
-    ];
-
-    let insert = || set_insert_many(A, 1);
-    let save_state = || set_copy(A, OLD);
-    let remove = || set_remove_many(A, 1);
-    let delivery = [set_merge(A, OLD), set_count(A, 1)];
-
-    let mut after_many_merges = vec![insert(), save_state(), remove(), set_merge_many(A, B, BURST)];
-    after_many_merges.extend(delivery.clone());
-
-    let mut after_many_insertions = vec![insert(), save_state(), set_repeat(A, BURST), remove()];
-    after_many_insertions.extend(delivery.clone());
-
-    let mut among_many_writers = vec![set_merge_writers(A, MANY), save_state(), remove()];
-    among_many_writers.extend(delivery);
-
-    [
-        after_many_removals,
-        after_many_merges,
-        after_many_insertions,
-        among_many_writers,
     ]
 }

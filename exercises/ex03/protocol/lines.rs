@@ -2,15 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::{Slot, Stamp, Turns, counter_id, replica_id};
-
-/// Renders a `Timestamp`.
-pub fn timestamp(stamp: &Stamp) -> String {
-    format!(
-        "Timestamp {{ time: {}, replica: {:?}.into() }}",
-        stamp.time, stamp.replica
-    )
-}
+use crate::{Slot, Turns, counter_id, replica_id};
 
 /// Renders a counter's replica ID as an argument. See [`counter_id`].
 pub fn id(slot: Slot, number: u8) -> String {

@@ -32,7 +32,7 @@ impl GCounter {
     /// assert_eq!(visits.value(), 1);
     /// ```
     pub fn increment(&mut self, replica: &ReplicaId) {
-        self.increment_by(replica, 1);
+        *self.counts.entry(replica.clone()).or_default() += 1;
     }
 
     /// Adds `n` on behalf of `replica`.

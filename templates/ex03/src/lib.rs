@@ -32,7 +32,7 @@ impl Timestamp {
         todo!("timestamp of {replica}")
     }
 
-    /// Advances the time by 1 (R1).
+    /// Advances the time (R1).
     pub fn increment(&mut self) {
         todo!()
     }

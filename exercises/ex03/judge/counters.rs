@@ -1,0 +1,109 @@
+//! Checks of `GCounter` and `PNCounter`. Each replica ID has one writer, so every count is
+//! determined.
+
+use std::ops::Range;
+
+use ex03_protocol::{Script, Slot, Step, steps::*};
+use judge::replicas::histories::illustrated;
+use judge::replicas::traffic::{REPLICAS, some};
+use judge::replicas::{self, Replicas};
+use judge::{PropertyRunner, Verdict, matches_reference};
+use proptest::{collection::vec, prelude::*};
+
+use crate::judge::{A, B, BURST, HISTORIES, UNMERGED};
+
+// The numbers of the two IDs under which a counter counts.
+const OWN_ID: u8 = 0;
+const IDS: Range<u8> = 0..2;
+
+const GCOUNTER: Replicas<Script> = Replicas {
+    copy: gcounter_copy,
+    merge: gcounter_merge,
+    look: |slot| vec![gcounter_value(slot)],
+};
+const PNCOUNTER: Replicas<Script> = Replicas {
+    copy: pncounter_copy,
+    merge: pncounter_merge,
+    look: |slot| vec![pncounter_value(slot)],
+};
+
+/// Generates an amount. Most amounts are small.
+fn amount() -> impl Strategy<Value = u64> {
+    prop_oneof![6 => 0..5_u64, 1 => 0..100_000_u64]
+}
+
+/// Generates an increment by 1 of one of the `counters`.
+fn increment(counters: Range<Slot>) -> impl Strategy<Value = Step> {
+    (counters, IDS).prop_map(|(slot, id)| gcounter_increment(slot, id))
+}
+
+/// R2: `value` is the sum of all increments, and `replica_value` is the sum for one replica.
+pub fn gcounter_value_is_the_sum(property: &mut PropertyRunner<Script>) -> Verdict {
+    let step = prop_oneof![
+        increment(UNMERGED),
+        (UNMERGED, IDS, amount()).prop_map(|(slot, id, amount)| gcounter_increment_by(slot, id, amount)),
+        UNMERGED.prop_map(gcounter_value),
+        (UNMERGED, UNMERGED, IDS).prop_map(|(slot, owner, id)| gcounter_replica_value(slot, owner, id)),
+    ];
+    property.forall(some(step), matches_reference)
+}
+
+/// R3, R11: merging a `GCounter` keeps the larger count of each replica.
+pub fn gcounter_merge_takes_the_larger_counts(property: &mut PropertyRunner<Script>) -> Verdict {
+    let update = |counters: Range<Slot>| GCOUNTER.among(counters.clone(), increment(counters));
+    let step = prop_oneof![2 => update(REPLICAS), 1 => REPLICAS.prop_map(gcounter_value)];
+
+    // A counter has no keys and no removals, so both kinds of write in a history are increments.
+    let add_one = |slot, _key, _value| gcounter_increment(slot, OWN_ID);
+    let merge_drops_ids = [
+        gcounter_increment_many(A, BURST),
+        gcounter_merge(B, A),
+        gcounter_value(B),
+    ];
+
+    property
+        .cases(128)
+        .forall(some(step), illustrated(GCOUNTER, matches_reference))
+        .and_then(|| HISTORIES.check(property, GCOUNTER, [add_one, add_one], matches_reference))
+        .and_then(|| replicas::laws(property.cases(32), &GCOUNTER, some(update(REPLICAS))))
+        .and_then(|| replicas::converges(property.cases(32), &GCOUNTER, |count| some(update(0..count))))
+        .and_then(|| property.burst(&merge_drops_ids, matches_reference))
+}
+
+/// Generates an increment or a decrement by 1 of one of the `counters`.
+fn signed_write(counters: Range<Slot>) -> impl Strategy<Value = Step> {
+    prop_oneof![
+        (counters.clone(), IDS).prop_map(|(slot, id)| pncounter_increment(slot, id)),
+        (counters, IDS).prop_map(|(slot, id)| pncounter_decrement(slot, id)),
+    ]
+}
+
+/// R4: the value of a `PNCounter` is its increments minus its decrements.
+pub fn pncounter_value_is_the_signed_sum(property: &mut PropertyRunner<Script>) -> Verdict {
+    let step = prop_oneof![
+        2 => signed_write(UNMERGED),
+        1 => (UNMERGED, IDS, amount()).prop_map(|(slot, id, amount)| pncounter_increment_by(slot, id, amount)),
+        1 => (UNMERGED, IDS, amount()).prop_map(|(slot, id, amount)| pncounter_decrement_by(slot, id, amount)),
+        4 => UNMERGED.prop_map(pncounter_value),
+    ];
+    property.cases(128).forall(some(step), matches_reference)
+}
+
+/// R4, R11: merging loses no increment and no decrement, and counts none of them twice.
+pub fn pncounter_merge_keeps_increments_and_decrements(property: &mut PropertyRunner<Script>) -> Verdict {
+    let update = |counters: Range<Slot>| PNCOUNTER.among(counters.clone(), signed_write(counters));
+    let step = prop_oneof![2 => update(REPLICAS), 1 => REPLICAS.prop_map(pncounter_value)];
+    // The scripts are longer than usual, because increments and decrements often cancel out.
+    let scripts = vec(step, 8..32);
+
+    // In the histories, a write is an increment and a removal is a decrement.
+    let increment = |slot, _key, _value| pncounter_increment(slot, OWN_ID);
+    let decrement = |slot, _key, _value| pncounter_decrement(slot, OWN_ID);
+
+    property
+        .cases(128)
+        .forall(scripts, illustrated(PNCOUNTER, matches_reference))
+        .and_then(|| HISTORIES.check(property, PNCOUNTER, [increment, decrement], matches_reference))
+        .and_then(|| replicas::laws(property.cases(32), &PNCOUNTER, some(update(REPLICAS))))
+        .and_then(|| replicas::converges(property.cases(32), &PNCOUNTER, |count| some(update(0..count))))
+}
