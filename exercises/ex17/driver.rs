@@ -1,20 +1,18 @@
 //! Executes protocol steps on the submission.
 
 mod slots;
-mod values;
 
 use ex17::automerge::{AutoCommit, Automerge, Value};
 use ex17::{
     CrdtList, CrdtMap, CustomCrdt, GCounter, GSet, MVReg, MaxRegister, OpCrdt, Orswot, PNCounter, StateCrdt,
     VectorClock,
 };
-use ex17_protocol::{Datum, FIRST_EXTRA_ACTOR, Library, MAIN_ACTOR, Slot, actor, counts_of, written_value};
+use ex17_protocol::{Library, MAIN_ACTOR, Slot, actor, counts_of, written_value};
 use runner::collections::VecSet;
 use runner::sorting::sort;
 use slots::Slots;
 use std::hash::{Hash, Hasher};
 use std::panic::{AssertUnwindSafe, catch_unwind};
-use values::{datum_of, value_of};
 
 /// The clocks and replicas of one script.
 #[derive(Default)]
@@ -61,11 +59,6 @@ fn auto_commit_constructor(slot: Slot) -> fn() -> AutoCommit {
     }
 }
 
-/// Returns the key of the write with this `number`, if writes cycle through `keys` numbered keys.
-fn cycling_key(number: u32, keys: u32) -> String {
-    (number % keys.max(1)).to_string()
-}
-
 fn sorted<T: Ord>(values: impl IntoIterator<Item = T>) -> Vec<T> {
     let mut values: Vec<T> = values.into_iter().collect();
     sort(&mut values);
@@ -94,11 +87,6 @@ impl Library for Driver {
     fn clock_happens_before(&mut self, slot: Slot, other: Slot) -> bool {
         let other = self.clocks.get_or_create(other, VectorClock::new).clone();
         self.clocks.get_or_create(slot, VectorClock::new).happens_before(&other)
-    }
-
-    fn clock_equals(&mut self, slot: Slot, other: Slot) -> bool {
-        let other = self.clocks.get_or_create(other, VectorClock::new).clone();
-        *self.clocks.get_or_create(slot, VectorClock::new) == other
     }
 
     fn gcounter_inc(&mut self, slot: Slot, actor_index: u8) {
@@ -320,26 +308,6 @@ impl Library for Driver {
         }
     }
 
-    fn list_insert_within(&mut self, slot: Slot, index: usize, value: u32, actor_index: u8) {
-        if let Some(list) = self.lists.writable(slot, CrdtList::new) {
-            let length = list.iter().count();
-            list.insert(index.min(length), value, actor(slot, actor_index));
-        }
-    }
-
-    fn list_try_delete(&mut self, slot: Slot, index: usize) {
-        let Some(list) = self.lists.writable(slot, CrdtList::new) else {
-            return;
-        };
-
-        if index < list.iter().count() {
-            list.delete(index);
-        } else {
-            // A panic beyond the end loses no data.
-            let _ = catch_unwind(AssertUnwindSafe(|| list.delete(index)));
-        }
-    }
-
     fn list_values(&mut self, slot: Slot) -> Vec<u32> {
         self.lists.get_or_create(slot, CrdtList::new).iter().copied().collect()
     }
@@ -364,11 +332,6 @@ impl Library for Driver {
         for number in numbers {
             <MaxRegister as CustomCrdt>::apply_op(&mut state, number);
         }
-        state
-    }
-
-    fn max_apply_to(&mut self, mut state: i64, op: i64) -> i64 {
-        <MaxRegister as CustomCrdt>::apply_op(&mut state, op);
         state
     }
 
@@ -403,12 +366,6 @@ impl Library for Driver {
         )
     }
 
-    fn commit_hold(&mut self, slot: Slot, key: String, value: Datum) -> Option<Datum> {
-        let document = self.auto_commits.get_or_create(slot, auto_commit_constructor(slot));
-        document.put(&key, value_of(value)).ok()?;
-        document.get(&key).map(datum_of)
-    }
-
     fn document_put(&mut self, slot: Slot, key: String, value: u32) {
         if let Some(document) = self.documents.writable(slot, Automerge::new) {
             document.put(&key, Value::Int(i64::from(value)));
@@ -422,19 +379,6 @@ impl Library for Driver {
         }
     }
 
-    fn document_hold(&mut self, slot: Slot, key: String, value: Datum) {
-        if let Some(document) = self.documents.writable(slot, Automerge::new) {
-            document.put(&key, value_of(value));
-        }
-    }
-
-    fn document_held(&mut self, slot: Slot, key: String) -> Option<Datum> {
-        self.documents
-            .get_or_create(slot, Automerge::new)
-            .get(&key)
-            .map(datum_of)
-    }
-
     fn document_merge(&mut self, slot: Slot, other: Slot) {
         let other = self.documents.get_or_create(other, Automerge::new).clone();
         self.documents.get_or_create(slot, Automerge::new).merge(&other);
@@ -443,55 +387,6 @@ impl Library for Driver {
     fn document_copy(&mut self, slot: Slot, copy: Slot) {
         let state = self.documents.get_or_create(slot, Automerge::new).clone();
         self.documents.store_copy(copy, slot, state);
-    }
-
-    fn clock_inc_many(&mut self, slot: Slot, actors: u64, rounds: u32) {
-        let clock = self.clocks.get_or_create(slot, VectorClock::new);
-        for actor in 0..actors {
-            for _ in 0..rounds {
-                clock.inc(actor);
-            }
-        }
-    }
-
-    fn gcounter_inc_many(&mut self, slot: Slot, count: u32) {
-        if let Some(counter) = self.gcounters.writable(slot, GCounter::new) {
-            let actor = actor(slot, MAIN_ACTOR);
-            for _ in 0..count {
-                counter.inc(actor);
-            }
-        }
-    }
-
-    fn pncounter_dec_many(&mut self, slot: Slot, count: u32) {
-        if let Some(counter) = self.pncounters.writable(slot, PNCounter::new) {
-            let actor = actor(slot, MAIN_ACTOR);
-            for _ in 0..count {
-                counter.dec(actor);
-            }
-        }
-    }
-
-    fn gcounter_inc_actors(&mut self, slot: Slot, count: u32) {
-        if let Some(counter) = self.gcounters.writable(slot, GCounter::new) {
-            for number in 0..count {
-                counter.inc(FIRST_EXTRA_ACTOR + u64::from(number));
-            }
-        }
-    }
-
-    fn pncounter_dec_actors(&mut self, slot: Slot, count: u32) {
-        if let Some(counter) = self.pncounters.writable(slot, PNCounter::new) {
-            for number in 0..count {
-                counter.dec(FIRST_EXTRA_ACTOR + u64::from(number));
-            }
-        }
-    }
-
-    fn gset_add_many(&mut self, slot: Slot, count: u32) {
-        for number in 0..count {
-            self.gset_add(slot, number.to_string());
-        }
     }
 
     fn orswot_add_many(&mut self, slot: Slot, count: u32) {
@@ -506,66 +401,9 @@ impl Library for Driver {
         }
     }
 
-    fn orswot_add_and_remove_many(&mut self, slot: Slot, count: u32) {
-        for number in 0..count {
-            self.orswot_add(slot, format!("x{number}"), MAIN_ACTOR);
-            self.orswot_remove(slot, format!("x{number}"));
-        }
-    }
-
-    fn gset_count(&mut self, slot: Slot, count: u32) -> usize {
-        (0..count)
-            .filter(|number| self.gset_contains(slot, number.to_string()))
-            .count()
-    }
-
     fn orswot_count(&mut self, slot: Slot, count: u32) -> usize {
         (0..count)
             .filter(|number| self.orswot_contains(slot, number.to_string()))
             .count()
-    }
-
-    fn map_count(&mut self, slot: Slot, count: u32) -> usize {
-        (0..count)
-            .filter_map(|number| self.map_get(slot, number.to_string()))
-            .count()
-    }
-
-    fn map_insert_many(&mut self, slot: Slot, count: u32) {
-        for number in 0..count {
-            self.map_insert(slot, number.to_string(), slot.into());
-        }
-    }
-
-    fn list_insert_many(&mut self, slot: Slot, index: usize, count: u32) {
-        for number in 0..count {
-            self.list_insert(slot, index, number, MAIN_ACTOR);
-        }
-    }
-
-    fn list_delete_many(&mut self, slot: Slot, count: u32) {
-        for _ in 0..count {
-            self.list_delete(slot, 0);
-        }
-    }
-
-    fn commit_put_many(&mut self, slot: Slot, count: u32, keys: u32) -> bool {
-        (0..count).all(|number| self.commit_put(slot, cycling_key(number, keys), number.into()))
-    }
-
-    fn document_put_many(&mut self, slot: Slot, count: u32, keys: u32) {
-        for number in 0..count {
-            self.document_put(slot, cycling_key(number, keys), number);
-        }
-    }
-
-    fn document_count(&mut self, slot: Slot, count: u32) -> usize {
-        (0..count)
-            .filter_map(|number| self.document_get(slot, number.to_string()))
-            .count()
-    }
-
-    fn document_default(&mut self, slot: Slot) {
-        self.documents.get_or_create(slot, Automerge::default);
     }
 }

@@ -7,13 +7,8 @@
 //!
 //! `notes.md` lists the designs that must pass.
 
-mod auto_commit;
-mod bursts;
-mod clock_order;
 mod clocks;
 mod counters;
-mod document_cases;
-mod document_values;
 mod documents;
 mod gset;
 mod list;
@@ -50,7 +45,7 @@ const TWO_REPLICAS: Range<Slot> = 0..2;
 /// The indices of the two actors as which each replica writes.
 const ACTOR_INDICES: Range<u8> = 0..2;
 
-/// More actors, elements or keys than a table of 1,024 entries holds.
+/// More elements than a table of 1,024 entries holds.
 const MANY: u32 = 1030;
 
 /// Returns whether the script copies states only into the slots of messages, and writes only to the
@@ -64,10 +59,9 @@ fn keeps_messages_apart(case: &Case<'_, Script>) -> bool {
         }
         Step::orswot_add { slot, .. }
         | Step::orswot_try_remove { slot, .. }
-        | Step::list_insert_within { slot, .. }
-        | Step::list_try_delete { slot, .. }
-        | Step::document_put { slot, .. }
-        | Step::document_hold { slot, .. } => !is_message(slot),
+        | Step::list_insert { slot, .. }
+        | Step::list_delete { slot, .. }
+        | Step::document_put { slot, .. } => !is_message(slot),
         _ => true,
     })
 }

@@ -9,16 +9,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
-use serde::{Deserialize, Serialize};
-
 /// The number of a replica, or of a clock.
 pub type Slot = u8;
 
 /// Slots whose actors are easily confused, in consecutive pairs.
 pub const SIMILAR: Range<Slot> = 30..44;
-
-/// The first of the actors of a large counter. No slot uses them.
-pub const FIRST_EXTRA_ACTOR: u64 = 100_000;
 
 /// The index of the actor as which a slot usually writes. See [`actor`].
 pub const MAIN_ACTOR: u8 = 0;
@@ -54,49 +49,6 @@ pub fn actor(slot: Slot, actor_index: u8) -> u64 {
         return SIMILAR_ACTORS.as_flattened()[position];
     }
     u64::from(slot) + 1
-}
-
-/// A value of a document, as plain data.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-pub enum Datum {
-    /// `Value::Null`.
-    Null,
-    /// `Value::Bool`.
-    Bool(bool),
-    /// `Value::Int`.
-    Int(i64),
-    /// `Value::Float`.
-    Float(f64),
-    /// `Value::String`.
-    String(String),
-    /// `Value::List`.
-    List(Vec<Datum>),
-    /// `Value::Map`.
-    Map(BTreeMap<String, Datum>),
-}
-
-impl Datum {
-    /// Renders the value as Rust code.
-    fn render(&self) -> String {
-        match self {
-            Self::Null => "Value::Null".to_owned(),
-            Self::Bool(value) => format!("Value::Bool({value})"),
-            Self::Int(value) => format!("Value::Int({value})"),
-            Self::Float(value) => format!("Value::Float({value:?})"),
-            Self::String(value) => format!("Value::String({value:?}.into())"),
-            Self::List(values) => {
-                let values: Vec<String> = values.iter().map(Self::render).collect();
-                format!("Value::List(vec![{}])", values.join(", "))
-            }
-            Self::Map(entries) => {
-                let mut pairs = Vec::new();
-                for (key, value) in entries {
-                    pairs.push(format!("({key:?}.into(), {})", value.render()));
-                }
-                format!("Value::Map([{}].into())", pairs.join(", "))
-            }
-        }
-    }
 }
 
 /// Renders, as Rust code, the merge of `other` into `slot`. `letter` starts the names of both
@@ -197,8 +149,6 @@ runner::protocol! {
         fn clock_get(slot: Slot, actor: u64) -> u64 => "k{slot}.get(&{actor})";
         /// Whether a clock is before another.
         fn clock_happens_before(slot: Slot, other: Slot) -> bool => "k{slot}.happens_before(&k{other})";
-        /// Whether two clocks are equal.
-        fn clock_equals(slot: Slot, other: Slot) -> bool => "k{slot} == k{other}";
 
         /// Adds 1, as an actor of the slot.
         fn gcounter_inc(slot: Slot, actor_index: u8) => { format!("g{slot}.inc({});", actor(*slot, *actor_index)) };
@@ -289,12 +239,6 @@ runner::protocol! {
         };
         /// Deletes the element at an index.
         fn list_delete(slot: Slot, index: usize) => "l{slot}.delete({index});";
-        /// Inserts at the index, or at the length of the list if that is smaller.
-        fn list_insert_within(slot: Slot, index: usize, value: u32, actor_index: u8) => {
-            format!("l{slot}.insert(l{slot}.iter().count().min({index}), {value}, {});", actor(*slot, *actor_index))
-        };
-        /// Deletes, and ignores a panic if the index is beyond the end.
-        fn list_try_delete(slot: Slot, index: usize) => "l{slot}.delete({index}); // may panic beyond the end";
         /// Returns the values, in order.
         fn list_values(slot: Slot) -> Vec<u32> => "l{slot}.iter()";
         /// Returns the number of values.
@@ -307,8 +251,6 @@ runner::protocol! {
         /// Applies each number to the initial state, and returns the final state.
         fn max_apply(numbers: Vec<i64>) -> i64 =>
             "{numbers:?}.into_iter().fold(MaxRegister::initial(), |mut state, n| {{ MaxRegister::apply_op(&mut state, n); state }})";
-        /// Applies one operation to a given state.
-        fn max_apply_to(state: i64, op: i64) -> i64 => "{{ let mut state = {state}; MaxRegister::apply_op(&mut state, {op}); state }}";
         /// Merges two states.
         fn max_merge(one: i64, other: i64) -> i64 => "MaxRegister::merge_states(&{one}, &{other})";
 
@@ -318,73 +260,24 @@ runner::protocol! {
         fn commit_get(slot: Slot, key: String) -> Option<i64> => "a{slot}.get({key:?})";
         /// Returns the keys. Sorted: the statement fixes no order.
         fn commit_keys(slot: Slot) -> Vec<String> => "a{slot}.keys()";
-        /// Writes any value to an `AutoCommit`, and reads it.
-        fn commit_hold(slot: Slot, key: String, value: Datum) -> Option<Datum> => {
-            format!("a{slot}.put({key:?}, {}).ok().and_then(|()| a{slot}.get({key:?}))", value.render())
-        };
 
         /// Writes an integer under a key.
         fn document_put(slot: Slot, key: String, value: u32) => "d{slot}.put({key:?}, Value::Int({value}));";
         /// Reads a key's integer. Any other kind of value gives `None`.
         fn document_get(slot: Slot, key: String) -> Option<u32> => "d{slot}.get({key:?})";
-        /// Writes any value.
-        fn document_hold(slot: Slot, key: String, value: Datum) => { format!("d{slot}.put({key:?}, {});", value.render()) };
-        /// Reads any value.
-        fn document_held(slot: Slot, key: String) -> Option<Datum> => "d{slot}.get({key:?})";
         /// Merges the state in `other` into `slot`.
         fn document_merge(slot: Slot, other: Slot) => { render_merge('d', *slot, *other) };
         /// Clones the state in `slot` into the read-only slot `copy`.
         fn document_copy(slot: Slot, copy: Slot) => "let mut d{copy} = d{slot}.clone();";
 
-        /// Increments each of the first `actors` actors `rounds` times.
-        fn clock_inc_many(slot: Slot, actors: u64, rounds: u32) => "for a in 0..{actors} {{ for _ in 0..{rounds} {{ k{slot}.inc(a); }} }}";
-        /// Adds 1, `count` times.
-        fn gcounter_inc_many(slot: Slot, count: u32) => { format!("for _ in 0..{count} {{ g{slot}.inc({}); }}", actor(*slot, 0)) };
-        /// Subtracts 1, `count` times.
-        fn pncounter_dec_many(slot: Slot, count: u32) => { format!("for _ in 0..{count} {{ p{slot}.dec({}); }}", actor(*slot, 0)) };
-        /// Adds 1 for each of `count` actors. Only one slot of a script may do this.
-        fn gcounter_inc_actors(slot: Slot, count: u32) => "for i in 0..{count} {{ g{slot}.inc({FIRST_EXTRA_ACTOR} + i); }}";
-        /// Subtracts 1 for each of `count` actors. Only one slot of a script may do this.
-        fn pncounter_dec_actors(slot: Slot, count: u32) => "for i in 0..{count} {{ p{slot}.dec({FIRST_EXTRA_ACTOR} + i); }}";
-        /// Adds `count` numbered elements.
-        fn gset_add_many(slot: Slot, count: u32) => "for i in 0..{count} {{ s{slot}.add(i.to_string()); }}";
         /// Adds `count` numbered elements.
         fn orswot_add_many(slot: Slot, count: u32) => {
             format!("for i in 0..{count} {{ o{slot}.add(i.to_string(), {}); }}", actor(*slot, 0))
         };
         /// Removes `count` numbered elements.
         fn orswot_remove_many(slot: Slot, count: u32) => "for i in 0..{count} {{ o{slot}.remove(&i.to_string()); }}";
-        /// Adds `count` other elements, and removes each at once.
-        fn orswot_add_and_remove_many(slot: Slot, count: u32) => {
-            let add = format!("o{slot}.add(element.clone(), {});", actor(*slot, 0));
-            format!("for i in 0..{count} {{ let element = format!(\"x{{i}}\"); {add} o{slot}.remove(&element); }}")
-        };
-        /// Counts the numbered elements of a `GSet`.
-        fn gset_count(slot: Slot, count: u32) -> usize => "(0..{count}).filter(|i| s{slot}.contains(&i.to_string())).count()";
         /// Counts the numbered elements of an `Orswot`.
         fn orswot_count(slot: Slot, count: u32) -> usize => "(0..{count}).filter(|i| o{slot}.contains(&i.to_string())).count()";
-        /// Counts the numbered keys that have a value.
-        fn map_count(slot: Slot, count: u32) -> usize => "(0..{count}).filter_map(|i| m{slot}.get(&i.to_string())).count()";
-        /// Inserts `count` numbered keys.
-        fn map_insert_many(slot: Slot, count: u32) =>
-            "for i in 0..{count} {{ m{slot}.insert(i.to_string(), Notes::from([{slot}])); }}";
-        /// Inserts `count` values at the same index.
-        fn list_insert_many(slot: Slot, index: usize, count: u32) => {
-            format!("for i in 0..{count} {{ l{slot}.insert({index}, i, {}); }}", actor(*slot, 0))
-        };
-        /// Deletes the first `count` elements.
-        fn list_delete_many(slot: Slot, count: u32) => "for _ in 0..{count} {{ l{slot}.delete(0); }}";
-        /// Writes `count` times, cycling through `keys` numbered keys.
-        fn commit_put_many(slot: Slot, count: u32, keys: u32) -> bool =>
-            "(0..{count}).all(|i| a{slot}.put(&(i % {keys}).to_string(), Value::Int(i)).is_ok())";
-        /// Writes `count` times, cycling through `keys` numbered keys.
-        fn document_put_many(slot: Slot, count: u32, keys: u32) =>
-            "for i in 0..{count} {{ d{slot}.put(&(i % {keys}).to_string(), Value::Int(i)); }}";
-        /// Counts the numbered keys that have a value.
-        fn document_count(slot: Slot, count: u32) -> usize =>
-            "(0..{count}).filter_map(|i| d{slot}.get(&i.to_string())).count()";
-        /// Creates the document of an unused slot through `Default`.
-        fn document_default(slot: Slot) => "let mut d{slot} = Automerge::default();";
     }
     setup = declare_variables;
 }

@@ -1,39 +1,14 @@
-//! The workloads of the budgets: merging large sets, and small sets after many removals.
+//! The workload of the budget: merging small sets after many removals.
 
 use ex17::{Orswot, StateCrdt};
 use runner::Work;
 
-runner::workloads! { merge_sets, merge_after_removals }
+runner::workloads! { merge_after_removals }
 
 /// The actor of the set that merges.
 const RECEIVER: u64 = 1;
 /// The actor of the set that is merged.
 const SENDER: u64 = 2;
-
-/// Measures a merge of two sets of about `size` values, half of which are in both. Both sets have
-/// concurrently removed some values of their common history.
-fn merge_sets(size: usize) -> Work {
-    let mut receiver = Orswot::new();
-    for value in 0..size {
-        receiver.add(value, RECEIVER);
-    }
-    let mut sender = Orswot::new();
-    sender.merge(&receiver);
-
-    for value in 0..size / 2 {
-        match value % 4 {
-            0 => receiver.remove(&value),
-            1 => sender.remove(&value),
-            _ => {}
-        }
-    }
-    for value in size / 2..size * 3 / 2 {
-        sender.add(value, SENDER);
-    }
-
-    let queries = [0, 1, 2, size / 2, size, size * 3 / 2 - 1];
-    runner::work(move || merge_and_count(&receiver, &sender, &queries))
-}
 
 /// Measures a merge of two small sets, which have both observed the addition and the removal of
 /// `size` other values.
@@ -51,9 +26,9 @@ fn merge_after_removals(size: usize) -> Work {
 
     let mut sender = Orswot::new();
     sender.merge(&receiver);
-    sender.add(size, SENDER);
+    sender.add(size + REMAINING, SENDER);
 
-    let queries = [0, size / 2, size, size + REMAINING - 1];
+    let queries = [0, size / 2, size, size + REMAINING];
     runner::work(move || merge_and_count(&receiver, &sender, &queries))
 }
 

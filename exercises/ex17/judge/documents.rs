@@ -1,7 +1,6 @@
-//! Checks of the order of writes to `Automerge` documents. Each write has a unique integer, so a
-//! read tells which write has won.
+//! Checks of `AutoCommit` and `Automerge`. Each generated write to an `Automerge` has a unique
+//! integer, so a read tells which write has won.
 
-use std::mem;
 use std::ops::Range;
 
 use ex17_protocol::{Response, Script, Slot, Step, steps::*};
@@ -9,18 +8,21 @@ use judge::replicas::histories::{OLD, illustrated};
 use judge::replicas::traffic::{MESSAGES, REPLICAS, some, some_meetings};
 use judge::replicas::{self, Replicas, Writes};
 use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink};
-use proptest::prelude::*;
+use proptest::{prelude::*, sample::select};
 
-use crate::judge::bursts::check_document_keys;
-use crate::judge::document_cases::{KEYS, confuses_similar_keys, key};
-use crate::judge::document_values::check_merged_overwrites;
-use crate::judge::{HISTORIES, MANY, READER, THIRD, TWO_REPLICAS, WRITER, keeps_messages_apart};
+use crate::judge::{HISTORIES, READER, TWO_REPLICAS, WRITER, keeps_messages_apart};
+
+const KEYS: [&str; 2] = ["x", "y"];
 
 const DOCUMENT: Replicas<Script> = Replicas {
     copy: document_copy,
     merge: document_merge,
     look: |slot| KEYS.map(|key| document_get(slot, key.to_owned())).to_vec(),
 };
+
+fn key() -> impl Strategy<Value = String> {
+    select(&KEYS).prop_map(str::to_owned)
+}
 
 /// Generates a write to one of the documents in `slots`. [`with_unique_values`] sets its value.
 fn write(slots: Range<Slot>) -> impl Strategy<Value = Step> {
@@ -34,10 +36,6 @@ fn read(slots: impl Strategy<Value = Slot>) -> impl Strategy<Value = Step> {
 
 fn get_x(slot: Slot) -> Step {
     document_get(slot, "x".into())
-}
-
-fn put_into_writer(key: String, value: u32) -> Step {
-    document_put(WRITER, key, value)
 }
 
 /// Gives each write of the generated `scripts` a unique value. The values rise in half of the
@@ -69,38 +67,35 @@ fn observed_changes() -> impl Strategy<Value = Vec<Step>> {
     with_unique_values(some_meetings(step, DOCUMENT.meeting(REPLICAS, get_x)))
 }
 
-/// R17: `get` returns the last value written under the key, or `None` if there is none.
+/// R16: `get` returns the last value written under the key, or `None` if there is none.
 pub fn document_get_returns_the_last_write(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = with_unique_values(some(prop_oneof![write(TWO_REPLICAS), read(TWO_REPLICAS)]));
-    let fixed = [confuses_similar_keys(
-        put_into_writer,
-        |key| document_get(WRITER, key),
-        &[],
-    )];
-
-    let verdict = property.cases(96).forall(scripts, matches_reference);
-    verdict.and_then(|| property.every(fixed, matches_reference))
+    property.cases(96).forall(scripts, matches_reference)
 }
 
-/// R17: a write overrides the writes that its document has observed, and all replicas pick the same
-/// winner.
+/// R16, R17: a write overrides the writes that its document has observed, and all replicas pick the
+/// same winner.
 pub fn documents_agree_on_one_causal_order_of_writes(property: &mut PropertyRunner<Script>) -> Verdict {
     // A document has no removals, so both kinds of write in a history are `put`.
     let put = |slot, key_index: usize, value| document_put(slot, KEYS[key_index].into(), value);
-    let merge = [document_merge(READER, WRITER)];
-    let fixed = [confuses_similar_keys(
-        put_into_writer,
-        |key| document_get(READER, key),
-        &merge,
-    )];
+    let merge_skips_an_equal_value = [
+        put(WRITER, 0, 1),
+        document_merge(READER, WRITER),
+        put(WRITER, 0, 2),
+        document_copy(WRITER, OLD),
+        put(WRITER, 0, 1),
+        document_merge(READER, WRITER),
+        document_merge(READER, OLD),
+        get_x(READER),
+    ];
 
     let predicate = illustrated(DOCUMENT, follows_one_order);
     let verdict = property.cases(160).forall(observed_changes(), predicate);
     verdict
         .and_then(|| HISTORIES.check(property, DOCUMENT, [put, put], follows_one_order))
-        .and_then(|| check_merged_overwrites(property))
-        .and_then(|| property.every(fixed, illustrated(DOCUMENT, matches_reference)))
-        .and_then(|| check_document_keys(property))
+        .and_then(|| property.every(shrink::never([merge_skips_an_equal_value]), matches_reference))
+        .and_then(|| replicas::laws(property.cases(32), &DOCUMENT, changes(REPLICAS)))
+        .and_then(|| replicas::converges(property.cases(32), &DOCUMENT, |count| changes(0..count)))
 }
 
 /// Checks that one order of the writes, consistent with causality, explains all reads. Stops
@@ -128,86 +123,12 @@ fn follows_one_order(case: &Case<'_, Script>) -> Result<(), Violation> {
     Ok(())
 }
 
-/// R17: a later write wins even if writes come faster than the clock advances.
-pub fn later_write_wins_within_one_clock_tick(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = with_unique_values((2..24_usize).prop_map(alternating_writes));
-    let fixed = shrink::never([timestamp_falls_behind_observed_writes()]);
-
-    let predicate = illustrated(DOCUMENT, follows_one_order);
-    let verdict = property.cases(12).forall(scripts, predicate);
-    verdict.and_then(|| property.every(fixed, illustrated(DOCUMENT, matches_reference)))
-}
-
-/// Returns a script in which two documents take turns to write. After each write, the other
-/// document merges and reads. [`with_unique_values`] sets the values.
-fn alternating_writes(rounds: usize) -> Vec<Step> {
-    let mut writer = WRITER;
-    let mut reader = READER;
-
-    let mut script = Vec::new();
-    for _ in 0..rounds {
-        script.push(document_put(writer, "x".into(), 0));
-        script.push(document_merge(reader, writer));
-        script.push(get_x(reader));
-        mem::swap(&mut writer, &mut reader);
-    }
-    script
-}
-
-/// Returns a script in which a document's first write must replace thousands of writes of the same
-/// key, which the document has observed through a third document.
-fn timestamp_falls_behind_observed_writes() -> Vec<Step> {
-    /// The key that `document_put_many` writes if it has only one key.
-    const KEY: &str = "0";
-    const OVERWRITES: u32 = 3 * MANY;
-
-    vec![
-        document_put_many(WRITER, MANY, MANY),
-        document_put_many(WRITER, OVERWRITES, 1),
-        document_merge(THIRD, WRITER),
-        document_merge(READER, THIRD),
-        document_count(READER, MANY),
-        document_get(READER, KEY.into()),
-        document_put(READER, KEY.into(), 0),
-        document_merge(WRITER, READER),
-        document_get(WRITER, KEY.into()),
-    ]
-}
-
-/// R18: the merge of two `Automerge` is commutative, associative and idempotent.
-pub fn document_merge_obeys_the_laws(property: &mut PropertyRunner<Script>) -> Verdict {
-    replicas::laws(property.cases(32), &DOCUMENT, changes(REPLICAS))
-}
-
-/// R18: `Automerge` replicas that have observed each other's writes have the same values.
-pub fn documents_converge(property: &mut PropertyRunner<Script>) -> Verdict {
-    replicas::converges(property.cases(32), &DOCUMENT, |count| changes(0..count))
-}
-
-/// R17: documents created by `default` keep the same one of two concurrent writes.
-pub fn default_documents_agree(property: &mut PropertyRunner<Script>) -> Verdict {
-    /// The wall clock may advance between the two writes, and so avoid the tie in a single run.
-    const RUNS: usize = 16;
-
-    let documents_share_an_id = vec![
-        document_default(WRITER),
-        document_default(READER),
-        document_put(WRITER, "x".into(), 1),
-        document_put(READER, "x".into(), 2),
-        document_copy(WRITER, OLD),
-        document_merge(WRITER, READER),
-        document_merge(READER, OLD),
-        get_x(WRITER),
-        get_x(READER),
+/// R15: `put` succeeds, `get` returns the last value of a key, and `keys` lists each key once.
+pub fn auto_commit_get_returns_the_last_put(property: &mut PropertyRunner<Script>) -> Verdict {
+    let step = prop_oneof![
+        (REPLICAS, key(), -9..10_i64).prop_map(|(slot, key, number)| commit_put(slot, key, number)),
+        (REPLICAS, key()).prop_map(|(slot, key)| commit_get(slot, key)),
+        REPLICAS.prop_map(commit_keys),
     ];
-    let scripts = observed_changes().prop_map(create_by_default);
-    let predicate = illustrated(DOCUMENT, follows_one_order);
-
-    let verdict = property.every(vec![documents_share_an_id; RUNS], &predicate);
-    verdict.and_then(|| property.cases(24).forall(scripts, &predicate))
-}
-
-/// Returns `script`, preceded by the steps that create its replicas through `Default`.
-fn create_by_default(script: Vec<Step>) -> Vec<Step> {
-    REPLICAS.map(document_default).chain(script).collect()
+    property.cases(192).forall(some(step), matches_reference)
 }

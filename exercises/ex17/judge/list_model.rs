@@ -12,25 +12,14 @@ use crate::judge::keeps_messages_apart;
 /// An element of a list, identified by its unique value.
 type Element = u32;
 
-/// Checks that each read shows, once each, the elements whose insertion the list has observed and
-/// whose deletion the list has not observed.
-pub fn has_the_right_elements(case: &Case<'_, Script>) -> Result<(), Violation> {
-    Model::default().replay(case)
-}
-
 /// Checks the elements of each read, and that one order explains all insertions and reads.
 pub fn has_the_right_order(case: &Case<'_, Script>) -> Result<(), Violation> {
-    let mut model = Model {
-        checks_order: true,
-        ..Model::default()
-    };
-    model.replay(case)
+    Model::default().replay(case)
 }
 
 /// All lists of a script.
 #[derive(Default)]
 struct Model {
-    checks_order: bool,
     /// The insertions and deletions that each list has observed, by the index of their step.
     knowledge: Knowledge,
     /// The element that each step has inserted, by the index of the step.
@@ -57,8 +46,8 @@ impl Model {
             }
 
             match (step, response) {
-                (Step::list_insert_within { slot, index, value, .. }, _) => self.insert(at, *slot, *index, *value)?,
-                (Step::list_try_delete { slot, index }, _) => self.delete(at, *slot, *index),
+                (Step::list_insert { slot, index, value, .. }, _) => self.insert(at, *slot, *index, *value)?,
+                (Step::list_delete { slot, index }, _) => self.delete(at, *slot, *index),
                 (Step::list_merge { slot, other }, _) => {
                     self.knowledge.merge(*slot, *other);
                     self.contents.insert(*slot, None);
@@ -78,8 +67,8 @@ impl Model {
     /// Returns whether the model cannot tell which element `step` inserts or deletes.
     fn is_ambiguous(&mut self, step: &Step) -> bool {
         match step {
-            Step::list_insert_within { value, .. } => self.inserted.values().any(|earlier| earlier == value),
-            Step::list_try_delete { slot, .. } => self.contents(*slot).is_none(),
+            Step::list_insert { value, .. } => self.inserted.values().any(|earlier| earlier == value),
+            Step::list_delete { slot, .. } => self.contents(*slot).is_none(),
             _ => false,
         }
     }
@@ -96,10 +85,6 @@ impl Model {
         self.knowledge.write(slot, at);
         self.inserted.insert(at, element);
 
-        if !self.checks_order {
-            // The element may be anywhere, so only a read tells what a later deletion removes.
-            self.contents.insert(slot, None);
-        }
         let Some(contents) = self.contents(slot) else {
             return Ok(());
         };
@@ -135,14 +120,12 @@ impl Model {
             ));
         }
 
-        if self.checks_order {
-            if let Some(known) = self.contents(slot)
-                && known != shown
-            {
-                return Err(Violation::new(at, format!("{known:?}"), format!("{shown:?}")));
-            }
-            self.record_order(at, shown)?;
+        if let Some(known) = self.contents(slot)
+            && known != shown
+        {
+            return Err(Violation::new(at, format!("{known:?}"), format!("{shown:?}")));
         }
+        self.record_order(at, shown)?;
 
         self.contents.insert(slot, Some(shown.to_vec()));
         Ok(())

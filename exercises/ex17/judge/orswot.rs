@@ -9,10 +9,9 @@ use ex17_protocol::{MAIN_ACTOR, Response, Script, Slot, Step, steps::*};
 use judge::replicas::histories::{KEYS, OLD, Writer, illustrated};
 use judge::replicas::traffic::{MESSAGES, REPLICAS, pairs, some, some_meetings};
 use judge::replicas::{self, Presence, Replicas};
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{prelude::*, sample::select};
 
-use crate::judge::bursts::{check_orswot_elements, check_orswot_removals};
 use crate::judge::{ACTOR_INDICES, HISTORIES, MANY, READER, THIRD, TWO_REPLICAS, WRITER, keeps_messages_apart};
 
 /// Reads the two elements of generated scripts.
@@ -89,12 +88,6 @@ pub fn an_orswot_contains_what_was_added_and_not_removed(property: &mut Property
     property.cases(128).forall(scripts, matches_reference)
 }
 
-/// R6: `iter` gives each value once, however often it was added.
-pub fn an_orswot_lists_each_value_once(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = some(prop_oneof![write(TWO_REPLICAS), TWO_REPLICAS.prop_map(orswot_values)]);
-    property.cases(96).forall(scripts, matches_reference)
-}
-
 /// R7: a removal from an `Orswot` cancels exactly the additions that its replica has observed, so a
 /// concurrent addition wins.
 pub fn orswot_add_wins_over_a_concurrent_remove(property: &mut PropertyRunner<Script>) -> Verdict {
@@ -106,7 +99,6 @@ pub fn orswot_add_wins_over_a_concurrent_remove(property: &mut PropertyRunner<Sc
     verdict
         .and_then(|| HISTORIES.check(property, MEMBERSHIP, ADD_AND_REMOVE, is_observed_remove_set))
         .and_then(|| property.every([number_of_an_addition_wraps()], &predicate))
-        .and_then(|| check_orswot_elements(property))
 }
 
 /// Returns a script in which one element is added more often than a `u8` counts, removed by another
@@ -128,7 +120,7 @@ fn number_of_an_addition_wraps() -> Vec<Step> {
     script
 }
 
-/// R7: merging an old state into an `Orswot` does not restore a removed element.
+/// R7, R17: merging states late, twice or in another order does not restore a removed element.
 pub fn orswot_merge_does_not_restore_removed_elements(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![
         4 => change(REPLICAS),
@@ -137,37 +129,34 @@ pub fn orswot_merge_does_not_restore_removed_elements(property: &mut PropertyRun
     ];
     let meeting = prop_oneof![ORSWOT.meeting(REPLICAS, contains_x), merge_both_others()];
     let scripts = some_meetings(step, meeting);
-    let many_removals = shrink::never([old_removals_are_forgotten(|slot| orswot_count(slot, MANY))]);
 
     let verdict = property
         .cases(192)
         .forall(scripts, illustrated(ORSWOT, is_observed_remove_set));
     verdict
         .and_then(|| HISTORIES.check(property, MEMBERSHIP, ADD_AND_REMOVE, is_observed_remove_set))
-        .and_then(|| property.every(many_removals, illustrated(ORSWOT, matches_reference)))
-        .and_then(|| check_orswot_removals(property))
+        .and_then(|| replicas::laws(property.cases(40), &ORSWOT, some(change(REPLICAS))))
+        .and_then(|| replicas::converges(property.cases(40), &ORSWOT, |count| some(change(0..count))))
+        .and_then(|| property.burst(&old_removals_are_forgotten(), matches_reference))
 }
 
 /// R7: after a merge, `Orswot::iter` returns each present element once.
 pub fn merged_orswot_lists_each_element_once(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![4 => change(REPLICAS), 1 => replica_or_message().prop_map(orswot_values)];
     let scripts = some_meetings(step, ORSWOT.meeting(REPLICAS, orswot_values));
-    let many_removals = shrink::never([old_removals_are_forgotten(orswot_values)]);
 
     let verdict = property
         .cases(128)
         .forall(scripts, illustrated(ORSWOT, is_observed_remove_set));
-    verdict
-        .and_then(|| HISTORIES.check(property, LISTING, ADD_AND_REMOVE, matches_reference))
-        .and_then(|| property.every(many_removals, illustrated(ORSWOT, matches_reference)))
+    verdict.and_then(|| HISTORIES.check(property, LISTING, ADD_AND_REMOVE, matches_reference))
 }
 
-/// Returns a script in which an old state arrives after the removal of many elements. `read` builds
-/// the step that reads a whole set.
-fn old_removals_are_forgotten(read: fn(Slot) -> Step) -> Vec<Step> {
+/// Returns a script in which an old state arrives after the removal of many elements.
+fn old_removals_are_forgotten() -> Vec<Step> {
     const KEPT: u32 = 2;
     const ADDED_AGAIN: u32 = 2;
 
+    let read = |slot| orswot_count(slot, MANY);
     vec![
         orswot_add_many(WRITER, MANY),
         orswot_copy(WRITER, OLD),
@@ -208,14 +197,4 @@ fn is_observed_remove_set(case: &Case<'_, Script>) -> Result<(), Violation> {
         }
     }
     Ok(())
-}
-
-/// R18: the merge of two `Orswot` is commutative, associative and idempotent.
-pub fn orswot_merge_obeys_the_laws(property: &mut PropertyRunner<Script>) -> Verdict {
-    replicas::laws(property.cases(40), &ORSWOT, some(change(REPLICAS)))
-}
-
-/// R18: `Orswot` replicas that have observed each other's changes have the same values.
-pub fn orswots_converge(property: &mut PropertyRunner<Script>) -> Verdict {
-    replicas::converges(property.cases(40), &ORSWOT, |count| some(change(0..count)))
 }

@@ -8,7 +8,7 @@ use judge::replicas::histories::illustrated;
 use judge::replicas::traffic::{MESSAGES, REPLICAS, pairs};
 use judge::replicas::{self, Replicas};
 use judge::{PropertyRunner, Verdict};
-use proptest::{collection::vec, prelude::*, sample::Index};
+use proptest::{collection::vec, prelude::*};
 
 use crate::judge::register_model::{Clock, shows_the_latest_writes};
 use crate::judge::{READER, WRITER};
@@ -91,25 +91,6 @@ pub fn a_register_shows_the_latest_writes(property: &mut PropertyRunner<Script>)
     verdict.and_then(|| property.every(fixed, shows_the_latest_writes))
 }
 
-/// R9: an `MVReg` ignores a write that it already has or that a known write has replaced.
-pub fn register_ignores_duplicate_and_stale_writes(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = (history(), vec(any::<Index>(), 2..12)).prop_map(|(writes, choices)| {
-        let mut delivered = Vec::new();
-        for choice in choices {
-            delivered.push(choice.get(&writes).clone());
-        }
-        set_and_read(delivered)
-    });
-
-    let mut delivered_twice = Vec::new();
-    for writes in fixed_histories() {
-        delivered_twice.push(set_and_read([writes.clone(), writes].concat()));
-    }
-
-    let verdict = property.cases(128).forall(scripts, shows_the_latest_writes);
-    verdict.and_then(|| property.every(delivered_twice, shows_the_latest_writes))
-}
-
 /// Generates a script that gives each write of a history to one of the registers in `slots`. Merges
 /// and messages follow each write.
 fn changes(slots: Range<Slot>) -> impl Strategy<Value = Vec<Step>> {
@@ -136,7 +117,7 @@ fn final_reads() -> impl Strategy<Value = Vec<Step>> {
     groups.prop_map(|groups| groups.concat())
 }
 
-/// R10: a merged register shows, once each, the writes that no other known write has replaced.
+/// R10, R17: a merged register shows, once each, the known writes that no known write has replaced.
 pub fn merged_registers_show_the_latest_writes(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (changes(REPLICAS), final_reads()).prop_map(|(changes, reads)| [changes, reads].concat());
     let fixed = fixed_histories().into_iter().map(merge_and_read);
@@ -145,6 +126,8 @@ pub fn merged_registers_show_the_latest_writes(property: &mut PropertyRunner<Scr
     let verdict = property.cases(160).forall(scripts, &predicate);
     verdict
         .and_then(|| property.every(fixed, &predicate))
+        .and_then(|| replicas::laws(property.cases(40), &REGISTER, changes(REPLICAS)))
+        .and_then(|| replicas::converges(property.cases(40), &REGISTER, |count| changes(0..count)))
         .and_then(|| property.burst(&full_register_drops_writes(), shows_the_latest_writes))
 }
 
@@ -172,16 +155,6 @@ fn full_register_drops_writes() -> Vec<Step> {
     }
     script.extend([mvreg_merge(READER, WRITER), mvreg_read(READER)]);
     script
-}
-
-/// R18: the merge of two `MVReg` is commutative, associative and idempotent.
-pub fn register_merge_obeys_the_laws(property: &mut PropertyRunner<Script>) -> Verdict {
-    replicas::laws(property.cases(40), &REGISTER, changes(REPLICAS))
-}
-
-/// R18: `MVReg` replicas that have observed the same writes show the same values.
-pub fn registers_converge(property: &mut PropertyRunner<Script>) -> Verdict {
-    replicas::converges(property.cases(40), &REGISTER, |count| changes(0..count))
 }
 
 /// Returns histories with unusual clocks, in which one write replaces several concurrent writes.

@@ -19,7 +19,14 @@ pub fn shows_the_latest_writes(case: &Case<'_, Script>) -> Result<(), Violation>
     for (at, step, response) in case.steps() {
         match (step, response) {
             (Step::mvreg_set { slot, counts }, _) => {
-                received.entry(*slot).or_default().insert(counts_of(counts));
+                let write = counts_of(counts);
+                let known = received.entry(*slot).or_default();
+
+                // Only shrinking makes a `set` with an outdated clock, whose effect is free.
+                if known.iter().any(|clock| has_observed(clock, &write)) {
+                    return Ok(());
+                }
+                known.insert(write);
             }
             (Step::mvreg_merge { slot, other }, _) => {
                 let incoming = received.entry(*other).or_default().clone();

@@ -22,25 +22,53 @@ pub enum Value {
     Map(HashMap<String, Value>),
 }
 
-/// A document that commits each write on behalf of an actor (R16).
+/// A document that commits each write on behalf of an actor (R15).
 #[derive(Clone, Debug, Default)]
 pub struct AutoCommit {
     // Your choice.
 }
 
 impl AutoCommit {
+    /// Creates an empty document (R15).
+    pub fn new() -> Self {
+        todo!()
+    }
+
+    /// Creates an empty document for an actor (R15).
+    pub fn with_actor(actor: &str) -> Self {
+        todo!("with_actor {actor}")
+    }
+
+    /// Writes a value under a key (R15).
+    pub fn put(&mut self, key: &str, value: Value) -> Result<(), String> {
+        todo!("put {key} {value:?}")
+    }
+
+    /// Returns the last value written under a key (R15).
+    pub fn get(&self, key: &str) -> Option<&Value> {
+        todo!("get {key}")
+    }
+
+    /// Returns the written keys, each once (R15).
+    pub fn keys(&self) -> impl Iterator<Item = &String> {
+        iter::from_fn(|| todo!())
+    }
+}
+
+/// A document that can be merged (R16).
+#[derive(Clone, Debug, Default)]
+pub struct Automerge {
+    // Your choice.
+}
+
+impl Automerge {
     /// Creates an empty document (R16).
     pub fn new() -> Self {
         todo!()
     }
 
-    /// Creates an empty document for an actor (R16).
-    pub fn with_actor(actor: &str) -> Self {
-        todo!("with_actor {actor}")
-    }
-
     /// Writes a value under a key (R16).
-    pub fn put(&mut self, key: &str, value: Value) -> Result<(), String> {
+    pub fn put(&mut self, key: &str, value: Value) {
         todo!("put {key} {value:?}")
     }
 
@@ -49,35 +77,7 @@ impl AutoCommit {
         todo!("get {key}")
     }
 
-    /// Returns the written keys, each once (R16).
-    pub fn keys(&self) -> impl Iterator<Item = &String> {
-        iter::from_fn(|| todo!())
-    }
-}
-
-/// A document that can be merged (R17).
-#[derive(Clone, Debug, Default)]
-pub struct Automerge {
-    // Your choice.
-}
-
-impl Automerge {
-    /// Creates an empty document (R17).
-    pub fn new() -> Self {
-        todo!()
-    }
-
-    /// Writes a value under a key (R17).
-    pub fn put(&mut self, key: &str, value: Value) {
-        todo!("put {key} {value:?}")
-    }
-
-    /// Returns the last value written under a key (R17).
-    pub fn get(&self, key: &str) -> Option<&Value> {
-        todo!("get {key}")
-    }
-
-    /// Merges the other document's writes (R17).
+    /// Merges the other document's writes (R16).
     pub fn merge(&mut self, other: &Self) {
         todo!("merge {other:?}")
     }

@@ -48,7 +48,7 @@ impl VectorClock {
 
 /// A state that can be merged with that of another replica.
 pub trait StateCrdt: Clone {
-    /// Merges everything that `other` has observed: commutative, associative, idempotent (R18).
+    /// Merges everything that `other` has observed: commutative, associative, idempotent (R17).
     fn merge(&mut self, other: &Self);
 }
 
@@ -57,7 +57,7 @@ pub trait OpCrdt {
     /// An operation that took place at a replica.
     type Op;
 
-    /// Applies an operation (R14).
+    /// Applies an operation (R13).
     fn apply(&mut self, op: Self::Op);
 }
 
@@ -88,16 +88,6 @@ impl StateCrdt for GCounter {
     /// Keeps the greater count of each actor (R3).
     fn merge(&mut self, other: &Self) {
         todo!("merge {other:?}")
-    }
-}
-
-impl OpCrdt for GCounter {
-    /// An actor and its total count.
-    type Op = (ActorId, u64);
-
-    /// Records an actor's total count (R14).
-    fn apply(&mut self, op: (ActorId, u64)) {
-        todo!("apply {op:?}")
     }
 }
 
@@ -176,17 +166,6 @@ impl<T: Clone + Eq + Hash> StateCrdt for GSet<T> {
     /// Takes the union (R5).
     fn merge(&mut self, other: &Self) {
         let _ = other;
-        todo!()
-    }
-}
-
-impl<T: Clone + Eq + Hash> OpCrdt for GSet<T> {
-    /// The added element.
-    type Op = T;
-
-    /// Applies an addition (R14).
-    fn apply(&mut self, op: T) {
-        let _ = op;
         todo!()
     }
 }
@@ -332,7 +311,7 @@ impl<K: Clone + Eq + Hash, V: StateCrdt> StateCrdt for CrdtMap<K, V> {
     }
 }
 
-/// A list that each replica edits by position (R12, R13).
+/// A list that each replica edits by position (R12).
 #[derive(Clone, Debug)]
 pub struct CrdtList<T: Clone> {
     // Your choice.
@@ -345,13 +324,13 @@ impl<T: Clone> CrdtList<T> {
         todo!()
     }
 
-    /// Inserts a value at the given index among the visible elements (R12).
+    /// Inserts a value at the given index (R12).
     pub fn insert(&mut self, index: usize, value: T, actor: ActorId) {
         let _ = value;
         todo!("insert {index} {actor}")
     }
 
-    /// Deletes the visible element at this index, if there is one (R12).
+    /// Deletes the element at this index, if there is one (R12).
     pub fn delete(&mut self, index: usize) {
         todo!("delete {index}")
     }
@@ -373,15 +352,7 @@ impl<T: Clone> Default for CrdtList<T> {
     }
 }
 
-impl<T: Clone> StateCrdt for CrdtList<T> {
-    /// Merges the other list's insertions and deletions (R13).
-    fn merge(&mut self, other: &Self) {
-        let _ = other;
-        todo!()
-    }
-}
-
-/// Defines how an arbitrary state is replicated (R15).
+/// Defines how an arbitrary state is replicated (R14).
 pub trait CustomCrdt {
     /// The state of a replica.
     type State;
@@ -398,7 +369,7 @@ pub trait CustomCrdt {
     fn merge_states(a: &Self::State, b: &Self::State) -> Self::State;
 }
 
-/// An example: the greatest number ever written (R15).
+/// An example: the greatest number ever written (R14).
 pub struct MaxRegister;
 
 impl CustomCrdt for MaxRegister {
@@ -415,5 +386,36 @@ impl CustomCrdt for MaxRegister {
 
     fn merge_states(a: &i64, b: &i64) -> i64 {
         todo!("merge_states {a} {b}")
+    }
+}
+
+// Optional extensions. You may leave everything below as it is, or delete it.
+
+impl<T: Clone> StateCrdt for CrdtList<T> {
+    /// Merges the other list's insertions and deletions (R19).
+    fn merge(&mut self, other: &Self) {
+        let _ = other;
+        todo!()
+    }
+}
+
+impl OpCrdt for GCounter {
+    /// An actor and its total count.
+    type Op = (ActorId, u64);
+
+    /// Records an actor's total count (R20).
+    fn apply(&mut self, op: (ActorId, u64)) {
+        todo!("apply {op:?}")
+    }
+}
+
+impl<T: Clone + Eq + Hash> OpCrdt for GSet<T> {
+    /// The added element.
+    type Op = T;
+
+    /// Applies an addition (R20).
+    fn apply(&mut self, op: T) {
+        let _ = op;
+        todo!()
     }
 }

@@ -1,412 +1,381 @@
-//! Une bibliothèque de CRDT telle que le cours l'esquisse : elle passe les exemples, et peu d'autres choses.
-
-use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
+//! CrdtLib - Conflict-free Replicated Data Types
+use std::collections::{HashMap, HashSet, BTreeMap};
 use std::hash::Hash;
 
-pub mod automerge;
-
-/// Un acteur.
+/// Actor identifier for CRDTs
 pub type ActorId = u64;
 
-/// Les événements connus de chaque acteur.
+/// Vector clock for causality tracking
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct VectorClock(BTreeMap<ActorId, u64>);
 
 impl VectorClock {
-    /// Une horloge vide.
-    pub fn new() -> Self {
-        VectorClock(BTreeMap::new())
-    }
+    pub fn new() -> Self { Self::default() }
+    pub fn inc(&mut self, actor: ActorId) { *self.0.entry(actor).or_insert(0) += 1; }
+    pub fn get(&self, actor: &ActorId) -> u64 { *self.0.get(actor).unwrap_or(&0) }
 
-    /// Un événement de plus.
-    pub fn inc(&mut self, actor: ActorId) {
-        let next = self.get(&actor) + 1;
-        self.0.insert(actor, next);
-    }
-
-    /// Le compte d'un acteur.
-    pub fn get(&self, actor: &ActorId) -> u64 {
-        self.0.get(actor).copied().unwrap_or_default()
-    }
-
-    /// Le maximum.
     pub fn merge(&mut self, other: &Self) {
-        for (actor, theirs) in &other.0 {
-            let mine = self.get(actor);
-            self.0.insert(*actor, mine.max(*theirs));
+        for (k, v) in &other.0 {
+            let e = self.0.entry(*k).or_insert(0);
+            *e = (*e).max(*v);
         }
     }
 
-    /// Compare les entrées de cette horloge seulement.
     pub fn happens_before(&self, other: &Self) -> bool {
-        let mut is_smaller = false;
-        for (actor, mine) in &self.0 {
-            let theirs = other.get(actor);
-            if theirs < *mine {
-                return false;
-            }
-            is_smaller |= theirs > *mine;
-        }
-        is_smaller
+        self.0.iter().all(|(k, v)| other.get(k) >= *v) &&
+        self.0.iter().any(|(k, v)| other.get(k) > *v)
     }
 }
 
-/// Un CRDT à états.
+/// State-based CRDT trait (5.4.12.b)
 pub trait StateCrdt: Clone {
-    /// Fusionne.
     fn merge(&mut self, other: &Self);
 }
 
-/// Un CRDT à opérations. Aucun type ne l'est.
+/// Operation-based CRDT trait (5.4.12.c)
 pub trait OpCrdt {
-    /// Une opération.
     type Op;
-    /// Applique une opération.
     fn apply(&mut self, op: Self::Op);
 }
 
-/// Un compteur qui croît.
+/// GCounter - Grow-only counter (5.4.12.d, 5.4.12.f)
 #[derive(Clone, Debug, Default)]
 pub struct GCounter {
-    by_actor: HashMap<ActorId, u64>,
+    counts: HashMap<ActorId, u64>,
 }
 
 impl GCounter {
-    /// Zéro.
-    pub fn new() -> Self {
-        GCounter::default()
-    }
+    pub fn new() -> Self { Self::default() }
 
-    /// Un de plus.
+    /// Increment counter for actor (5.4.12.h)
     pub fn inc(&mut self, actor: ActorId) {
-        let count = self.by_actor.entry(actor).or_default();
-        *count += 1;
+        *self.counts.entry(actor).or_insert(0) += 1;
     }
 
-    /// La somme.
+    /// Read total value (5.4.12.i)
     pub fn read(&self) -> u64 {
-        self.by_actor.values().copied().sum()
+        self.counts.values().sum()
     }
 }
 
 impl StateCrdt for GCounter {
+    /// Merge with other counter (5.4.12.j)
     fn merge(&mut self, other: &Self) {
-        for (actor, theirs) in &other.by_actor {
-            let mine = self.by_actor.entry(*actor).or_default();
-            if *mine < *theirs {
-                *mine = *theirs;
-            }
+        for (k, v) in &other.counts {
+            let e = self.counts.entry(*k).or_insert(0);
+            *e = (*e).max(*v);
         }
     }
 }
 
-/// Un compteur dans les deux sens.
+/// PNCounter - Positive-Negative counter
 #[derive(Clone, Debug, Default)]
 pub struct PNCounter {
-    up: GCounter,
-    down: GCounter,
+    pos: GCounter,
+    neg: GCounter,
 }
 
 impl PNCounter {
-    /// Zéro.
-    pub fn new() -> Self {
-        PNCounter::default()
-    }
-
-    /// Un de plus.
-    pub fn inc(&mut self, actor: ActorId) {
-        self.up.inc(actor);
-    }
-
-    /// Un de moins.
-    pub fn dec(&mut self, actor: ActorId) {
-        self.down.inc(actor);
-    }
-
-    /// La différence.
-    pub fn read(&self) -> i64 {
-        self.up.read() as i64 - self.down.read() as i64
-    }
+    pub fn new() -> Self { Self::default() }
+    pub fn inc(&mut self, actor: ActorId) { self.pos.inc(actor); }
+    pub fn dec(&mut self, actor: ActorId) { self.neg.inc(actor); }
+    pub fn read(&self) -> i64 { self.pos.read() as i64 - self.neg.read() as i64 }
 }
 
 impl StateCrdt for PNCounter {
     fn merge(&mut self, other: &Self) {
-        self.up.merge(&other.up);
-        self.down.merge(&other.down);
+        self.pos.merge(&other.pos);
+        self.neg.merge(&other.neg);
     }
 }
 
-/// Un ensemble qui croît.
+/// GSet - Grow-only set (5.4.12.l)
 #[derive(Clone, Debug, Default)]
 pub struct GSet<T: Clone + Eq + Hash> {
-    all: HashSet<T>,
+    elements: HashSet<T>,
 }
 
 impl<T: Clone + Eq + Hash> GSet<T> {
-    /// L'ensemble vide.
-    pub fn new() -> Self {
-        GSet { all: HashSet::new() }
-    }
+    pub fn new() -> Self { Self { elements: HashSet::new() } }
 
-    /// Ajoute.
+    /// Add element to set (5.4.12.n)
     pub fn add(&mut self, elem: T) {
-        self.all.insert(elem);
+        self.elements.insert(elem);
     }
 
-    /// Si l'élément est présent.
-    pub fn contains(&self, elem: &T) -> bool {
-        self.all.contains(elem)
-    }
-
-    /// Les éléments.
-    pub fn iter(&self) -> impl Iterator<Item = &T> {
-        self.all.iter()
-    }
-
-    /// Leur nombre.
-    pub fn len(&self) -> usize {
-        self.all.len()
-    }
+    pub fn contains(&self, elem: &T) -> bool { self.elements.contains(elem) }
+    pub fn iter(&self) -> impl Iterator<Item = &T> { self.elements.iter() }
+    pub fn len(&self) -> usize { self.elements.len() }
 }
 
 impl<T: Clone + Eq + Hash> StateCrdt for GSet<T> {
     fn merge(&mut self, other: &Self) {
-        for elem in other.iter() {
-            self.add(elem.clone());
-        }
+        self.elements.extend(other.elements.iter().cloned());
     }
 }
 
-/// Un ensemble dont on retire, mais dont la fusion réunit ce qui est là.
+/// Orswot - Observed-Remove Set Without Tombstones (5.4.12.m)
 #[derive(Clone, Debug)]
 pub struct Orswot<T: Clone + Eq + Hash> {
-    tagged: HashMap<T, BTreeSet<(ActorId, u64)>>,
+    entries: HashMap<T, HashSet<(ActorId, u64)>>,
     clock: VectorClock,
 }
 
 impl<T: Clone + Eq + Hash> Orswot<T> {
-    /// L'ensemble vide.
     pub fn new() -> Self {
-        Orswot {
-            tagged: HashMap::new(),
-            clock: VectorClock::new(),
-        }
+        Self { entries: HashMap::new(), clock: VectorClock::new() }
     }
 
-    /// Ajoute.
+    /// Add element with causal context (5.4.12.n)
     pub fn add(&mut self, elem: T, actor: ActorId) {
         self.clock.inc(actor);
-        let number = self.clock.get(&actor);
-        self.tagged.entry(elem).or_default().insert((actor, number));
+        let dot = (actor, self.clock.get(&actor));
+        self.entries.entry(elem).or_default().insert(dot);
     }
 
-    /// Retire d'ici.
+    /// Remove element (5.4.12.o)
     pub fn remove(&mut self, elem: &T) {
-        self.tagged.remove(elem);
+        self.entries.remove(elem);
     }
 
-    /// Si l'élément est présent.
-    pub fn contains(&self, elem: &T) -> bool {
-        self.tagged.contains_key(elem)
-    }
-
-    /// Les éléments.
-    pub fn iter(&self) -> impl Iterator<Item = &T> {
-        self.tagged.keys()
-    }
+    pub fn contains(&self, elem: &T) -> bool { self.entries.contains_key(elem) }
+    pub fn iter(&self) -> impl Iterator<Item = &T> { self.entries.keys() }
 }
 
 impl<T: Clone + Eq + Hash> Default for Orswot<T> {
-    fn default() -> Self {
-        Self::new()
-    }
+    fn default() -> Self { Self::new() }
 }
 
 impl<T: Clone + Eq + Hash> StateCrdt for Orswot<T> {
     fn merge(&mut self, other: &Self) {
-        for (elem, tags) in &other.tagged {
-            self.tagged.entry(elem.clone()).or_default().extend(tags);
+        let mut new_entries = HashMap::new();
+
+        for (elem, dots) in &other.entries {
+            let local_dots = self.entries.get(elem).cloned().unwrap_or_default();
+            let merged: HashSet<_> = dots.union(&local_dots).cloned().collect();
+            if !merged.is_empty() {
+                new_entries.insert(elem.clone(), merged);
+            }
         }
+
+        for (elem, dots) in &self.entries {
+            if !new_entries.contains_key(elem) {
+                new_entries.insert(elem.clone(), dots.clone());
+            }
+        }
+
+        self.entries = new_entries;
         self.clock.merge(&other.clock);
     }
 }
 
-/// Un registre à plusieurs valeurs.
+/// MVReg - Multi-Value Register (5.4.12.r)
 #[derive(Clone, Debug)]
 pub struct MVReg<T: Clone> {
-    writes: Vec<(T, VectorClock)>,
+    values: Vec<(T, VectorClock)>,
 }
 
 impl<T: Clone> MVReg<T> {
-    /// Un registre vide.
-    pub fn new() -> Self {
-        MVReg { writes: Vec::new() }
-    }
+    pub fn new() -> Self { Self { values: vec![] } }
 
-    /// Écrit, même ce qui est dépassé.
     pub fn set(&mut self, value: T, clock: VectorClock) {
-        self.writes.retain(|(_, old)| !old.happens_before(&clock));
-        self.writes.push((value, clock));
+        self.values.retain(|(_, c)| !c.happens_before(&clock));
+        self.values.push((value, clock));
     }
 
-    /// Les valeurs.
     pub fn read(&self) -> Vec<&T> {
-        self.writes.iter().map(|write| &write.0).collect()
+        self.values.iter().map(|(v, _)| v).collect()
     }
 }
 
 impl<T: Clone> Default for MVReg<T> {
-    fn default() -> Self {
-        Self::new()
-    }
+    fn default() -> Self { Self::new() }
 }
 
 impl<T: Clone> StateCrdt for MVReg<T> {
     fn merge(&mut self, other: &Self) {
-        let mut both = self.writes.clone();
-        both.extend(other.writes.iter().cloned());
-        self.writes = both.clone();
-        self.writes.retain(|(_, clock)| both.iter().all(|(_, later)| !clock.happens_before(later)));
+        for (v, c) in &other.values {
+            if !self.values.iter().any(|(_, sc)| c.happens_before(sc)) {
+                self.values.push((v.clone(), c.clone()));
+            }
+        }
+        // Remove dominated values
+        let clocks: Vec<_> = self.values.iter().map(|(_, c)| c.clone()).collect();
+        self.values.retain(|(_, c)| !clocks.iter().any(|oc| c.happens_before(oc)));
     }
 }
 
-/// Un dictionnaire de CRDT.
+/// CrdtMap - CRDT-enabled map (5.4.12.s, 5.4.12.t)
 #[derive(Clone, Debug)]
 pub struct CrdtMap<K: Clone + Eq + Hash, V: StateCrdt> {
-    by_key: HashMap<K, V>,
+    entries: HashMap<K, V>,
 }
 
 impl<K: Clone + Eq + Hash, V: StateCrdt> CrdtMap<K, V> {
-    /// Un dictionnaire vide.
-    pub fn new() -> Self {
-        CrdtMap { by_key: HashMap::new() }
-    }
+    pub fn new() -> Self { Self { entries: HashMap::new() } }
 
-    /// La valeur d'une clé.
-    pub fn get(&self, key: &K) -> Option<&V> {
-        self.by_key.get(key)
-    }
-
-    /// La valeur d'une clé, à modifier.
-    pub fn get_mut(&mut self, key: &K) -> Option<&mut V> {
-        self.by_key.get_mut(key)
-    }
-
-    /// Remplace la valeur d'une clé.
-    pub fn insert(&mut self, key: K, value: V) {
-        self.by_key.insert(key, value);
-    }
-
-    /// Les clés.
-    pub fn keys(&self) -> impl Iterator<Item = &K> {
-        self.by_key.keys()
-    }
+    pub fn get(&self, key: &K) -> Option<&V> { self.entries.get(key) }
+    pub fn get_mut(&mut self, key: &K) -> Option<&mut V> { self.entries.get_mut(key) }
+    pub fn insert(&mut self, key: K, value: V) { self.entries.insert(key, value); }
+    pub fn keys(&self) -> impl Iterator<Item = &K> { self.entries.keys() }
 }
 
 impl<K: Clone + Eq + Hash, V: StateCrdt> Default for CrdtMap<K, V> {
-    fn default() -> Self {
-        Self::new()
-    }
+    fn default() -> Self { Self::new() }
 }
 
 impl<K: Clone + Eq + Hash, V: StateCrdt> StateCrdt for CrdtMap<K, V> {
     fn merge(&mut self, other: &Self) {
-        for (key, theirs) in &other.by_key {
-            if let Some(mine) = self.by_key.get_mut(key) {
-                mine.merge(theirs);
-            } else {
-                self.by_key.insert(key.clone(), theirs.clone());
+        for (k, v) in &other.entries {
+            match self.entries.get_mut(k) {
+                Some(local) => local.merge(v),
+                None => { self.entries.insert(k.clone(), v.clone()); }
             }
         }
     }
 }
 
-/// Un élément d'une liste.
-#[derive(Clone, Debug)]
-struct Item<T> {
-    value: T,
-    is_deleted: bool,
-}
-
-/// Une liste dont les indices comptent les éléments supprimés, et qui ne fusionne pas.
+/// Sequence/List CRDT (5.4.12.u, 5.4.12.v)
 #[derive(Clone, Debug)]
 pub struct CrdtList<T: Clone> {
-    items: Vec<Item<T>>,
-    names: Vec<String>,
+    elements: Vec<(String, T, bool)>, // (id, value, deleted)
 }
 
 impl<T: Clone> CrdtList<T> {
-    /// Une liste vide.
-    pub fn new() -> Self {
-        CrdtList {
-            items: Vec::new(),
-            names: Vec::new(),
-        }
-    }
+    pub fn new() -> Self { Self { elements: vec![] } }
 
-    /// Insère.
     pub fn insert(&mut self, index: usize, value: T, actor: ActorId) {
-        let at = self.items.len().min(index);
-        self.names.push(format!("{actor}:{}", self.items.len()));
-        self.items.insert(at, Item { value, is_deleted: false });
+        let id = format!("{}:{}", actor, self.elements.len());
+        let idx = index.min(self.elements.len());
+        self.elements.insert(idx, (id, value, false));
     }
 
-    /// Supprime.
     pub fn delete(&mut self, index: usize) {
-        if index < self.items.len() {
-            self.items[index].is_deleted = true;
+        if let Some(elem) = self.elements.get_mut(index) {
+            elem.2 = true; // Mark as deleted (tombstone)
         }
     }
 
-    /// Les éléments.
     pub fn iter(&self) -> impl Iterator<Item = &T> {
-        self.items.iter().filter(|item| !item.is_deleted).map(|item| &item.value)
+        self.elements.iter().filter(|(_, _, d)| !d).map(|(_, v, _)| v)
     }
 
-    /// Leur nombre.
-    pub fn len(&self) -> usize {
-        self.iter().count()
-    }
+    pub fn len(&self) -> usize { self.elements.iter().filter(|(_, _, d)| !d).count() }
 }
 
 impl<T: Clone> Default for CrdtList<T> {
-    fn default() -> Self {
-        Self::new()
-    }
+    fn default() -> Self { Self::new() }
 }
 
-/// Un CRDT fait de fonctions.
+/// Custom CRDT trait implementation (5.4.12.w)
 pub trait CustomCrdt {
-    /// L'état.
     type State;
-    /// Une opération.
     type Op;
-    /// L'état neutre.
+
     fn initial() -> Self::State;
-    /// Applique une opération.
     fn apply_op(state: &mut Self::State, op: Self::Op);
-    /// Fusionne deux états.
     fn merge_states(a: &Self::State, b: &Self::State) -> Self::State;
 }
 
-/// Le plus grand nombre.
+/// Example: Max register custom CRDT
 pub struct MaxRegister;
 
 impl CustomCrdt for MaxRegister {
     type State = i64;
     type Op = i64;
 
-    fn initial() -> i64 {
-        i64::MIN
+    fn initial() -> i64 { i64::MIN }
+    fn apply_op(state: &mut i64, op: i64) { *state = (*state).max(op); }
+    fn merge_states(a: &i64, b: &i64) -> i64 { (*a).max(*b) }
+}
+
+/// Automerge-style document (5.4.12.z)
+pub mod automerge {
+    use std::collections::HashMap;
+
+    /// AutoCommit document (5.4.12.aa)
+    #[derive(Clone, Debug, Default)]
+    pub struct AutoCommit {
+        data: HashMap<String, Value>,
+        actor: String,
+        seq: u64,
     }
 
-    fn apply_op(state: &mut i64, op: i64) {
-        if op > *state {
-            *state = op;
+    #[derive(Clone, Debug)]
+    pub enum Value {
+        Null,
+        Bool(bool),
+        Int(i64),
+        Float(f64),
+        String(String),
+        List(Vec<Value>),
+        Map(HashMap<String, Value>),
+    }
+
+    impl AutoCommit {
+        pub fn new() -> Self {
+            Self {
+                data: HashMap::new(),
+                actor: format!("{:x}", rand_id()),
+                seq: 0,
+            }
+        }
+
+        pub fn with_actor(actor: &str) -> Self {
+            Self { data: HashMap::new(), actor: actor.into(), seq: 0 }
+        }
+
+        /// Put value at key (5.4.12.ab)
+        pub fn put(&mut self, key: &str, value: Value) -> Result<(), String> {
+            self.seq += 1;
+            self.data.insert(key.into(), value);
+            Ok(())
+        }
+
+        /// Get value at key (5.4.12.ac)
+        pub fn get(&self, key: &str) -> Option<&Value> {
+            self.data.get(key)
+        }
+
+        pub fn keys(&self) -> impl Iterator<Item = &String> {
+            self.data.keys()
         }
     }
 
-    fn merge_states(a: &i64, b: &i64) -> i64 {
-        std::cmp::max(*a, *b)
+    /// Automerge document for merging (5.4.12.ad)
+    #[derive(Clone, Debug, Default)]
+    pub struct Automerge {
+        data: HashMap<String, (Value, u64)>, // value with timestamp
+    }
+
+    impl Automerge {
+        pub fn new() -> Self { Self::default() }
+
+        pub fn put(&mut self, key: &str, value: Value) {
+            let ts = std::time::SystemTime::now()
+                .duration_since(std::time::UNIX_EPOCH)
+                .unwrap().as_nanos() as u64;
+            self.data.insert(key.into(), (value, ts));
+        }
+
+        pub fn get(&self, key: &str) -> Option<&Value> {
+            self.data.get(key).map(|(v, _)| v)
+        }
+
+        /// Merge two documents (5.4.12.ad)
+        pub fn merge(&mut self, other: &Self) {
+            for (k, (v, ts)) in &other.data {
+                match self.data.get(k) {
+                    Some((_, local_ts)) if *local_ts >= *ts => {}
+                    _ => { self.data.insert(k.clone(), (v.clone(), *ts)); }
+                }
+            }
+        }
+    }
+
+    fn rand_id() -> u64 {
+        std::time::SystemTime::now()
+            .duration_since(std::time::UNIX_EPOCH)
+            .unwrap().as_nanos() as u64
     }
 }
