@@ -1,10 +1,8 @@
 //! Executes protocol steps on the API of the exercise.
 
-mod backlog;
 mod contexts;
 mod conversions;
 mod exporting;
-mod failures;
 mod overlap;
 mod propagation;
 mod recorder;
@@ -15,10 +13,10 @@ mod timestamps;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::sync::Arc;
 
-use ex07::{ActiveSpan, Baggage, CompositePropagator, Span, SpanBuilder, SpanId, TraceContext, TraceId, Tracer};
+use ex07::{ActiveSpan, Baggage, Span, SpanBuilder, SpanId, TraceContext, TraceId, Tracer};
 use ex07_protocol::{
-    Attributes, Event, ExportCall, FixedContext, Ids, Kind, Overlap, PropagatorKind, Remote, SamplerCall, SamplerKind,
-    Slot, Status, Tally, TraceBits, Tracing, Value, WrongTime, name,
+    Attributes, Event, ExportCall, FixedContext, Ids, Kind, Overlap, PropagatorKind, Remote, SamplerKind, Slot, Status,
+    Tally, TraceBits, Tracing, Value, WrongTime, name,
 };
 use propagation::{Headers, members};
 use recorder::Recorder;
@@ -38,8 +36,6 @@ pub struct Driver {
     /// The data that `end` returned.
     ended: VecMap<Slot, Span>,
     tracer: Option<Tracer>,
-    /// Reused, so that state wrongly kept between extractions shows.
-    composites: VecMap<Vec<PropagatorKind>, CompositePropagator>,
     scripted_sampler: Arc<ScriptedSampler>,
     recorder: Arc<Recorder>,
 }
@@ -116,11 +112,6 @@ impl Tracing for Driver {
         contexts::parse(&header)
     }
 
-    fn round_trip(&mut self, context: Slot) -> Option<Remote> {
-        let header = slots::context(self, context).to_traceparent();
-        contexts::parse(&header)
-    }
-
     fn set_header(&mut self, carrier: Slot, key: String, value: String) {
         slots::carrier(self, carrier).put(&key, value);
     }
@@ -161,7 +152,7 @@ impl Tracing for Driver {
     }
 
     fn composite_extract(&mut self, carrier: Slot, kinds: Vec<PropagatorKind>) -> Option<(Remote, Vec<String>)> {
-        let context = propagation::composite_extract(self, &kinds, carrier)?;
+        let context = propagation::composite_extract(&kinds, slots::carrier(self, carrier))?;
         Some((contexts::remote(&context), members(&context.trace_state)))
     }
 
@@ -187,11 +178,6 @@ impl Tracing for Driver {
         items
     }
 
-    fn clone_baggage(&mut self, bag: Slot, copy: Slot) {
-        let clone = slots::baggage(self, bag).clone();
-        self.baggage.insert(copy, clone);
-    }
-
     fn new_tracer(&mut self, sampler: SamplerKind) {
         self.active.clear();
         self.builders.clear();
@@ -209,10 +195,6 @@ impl Tracing for Driver {
     fn build(&mut self, span: Slot) {
         let builder = slots::tracer(self).span(name(span));
         self.builders.insert(span, builder);
-    }
-
-    fn build_alone(&mut self, span: Slot) {
-        self.builders.insert(span, SpanBuilder::new(name(span)));
     }
 
     fn build_under(&mut self, span: Slot, parent: Slot) {
@@ -314,13 +296,9 @@ impl Tracing for Driver {
         self.recorder.names()
     }
 
-    fn span_name(&mut self, span: Slot) -> Option<String> {
-        self.ended.get(&span).map(|data| data.name.clone())
-    }
-
     fn kind(&mut self, span: Slot) -> Option<Kind> {
         let data = slots::span_data(self, span)?;
-        Some(conversions::kind_of(&data))
+        conversions::kind_of(&data)
     }
 
     fn attributes(&mut self, span: Slot) -> Option<Attributes> {
@@ -335,7 +313,7 @@ impl Tracing for Driver {
 
     fn status(&mut self, span: Slot) -> Option<Status> {
         let data = slots::span_data(self, span)?;
-        Some(conversions::status_of(data))
+        conversions::status_of(&data)
     }
 
     fn links(&mut self, span: Slot) -> Option<Vec<(Remote, String)>> {
@@ -353,11 +331,6 @@ impl Tracing for Driver {
         Some(contexts::ids(&data.context))
     }
 
-    fn span_state(&mut self, span: Slot) -> Option<(bool, Vec<String>)> {
-        let context = slots::span_data(self, span)?.context;
-        Some((context.flags.is_sampled(), members(&context.trace_state)))
-    }
-
     fn find_wrong_time(&mut self, is_dropped: bool) -> Option<WrongTime> {
         timestamps::find_wrong_time(is_dropped)
     }
@@ -371,28 +344,12 @@ impl Tracing for Driver {
         sampling::count_sampled(per_mille, seed, count)
     }
 
-    fn count_exported_roots(&mut self, per_mille: i16, count: u16) -> u32 {
-        sampling::count_exported_roots(per_mille, count)
-    }
-
     fn set_decision(&mut self, decision: bool) {
         self.scripted_sampler.answer_with(decision);
     }
 
-    fn sampler_calls(&mut self) -> Vec<SamplerCall> {
-        self.scripted_sampler.take_calls()
-    }
-
     fn exporter_works(&mut self, works: bool) {
         self.recorder.set_working(works);
-    }
-
-    fn print_span(&mut self) -> bool {
-        exporting::print_span()
-    }
-
-    fn send_span(&mut self, endpoint: String) {
-        exporting::send_span(&endpoint);
     }
 
     fn race_exports(&mut self, first: ExportCall, second: ExportCall, schedule: Schedule) -> Raced<Vec<String>> {
@@ -407,28 +364,8 @@ impl Tracing for Driver {
         overlap::use_tracer_during_export(spans, flushes)
     }
 
-    fn export_backlog(&mut self, spans: u32) -> u32 {
-        backlog::export_backlog(spans)
-    }
-
     fn export_many(&mut self, spans: u16) -> Tally {
         exporting::export_many(spans)
-    }
-
-    fn export_after_outage(&mut self, spans: u16, flushes: u8) -> usize {
-        failures::export_after_outage(spans, flushes)
-    }
-
-    fn export_with_failures(&mut self, spans: u16, failures: Vec<u32>) -> Tally {
-        failures::export_with_failures(spans, failures)
-    }
-
-    fn export_active_spans(&mut self, traces: u16, depth: u16) -> usize {
-        exporting::export_active_spans(traces, depth)
-    }
-
-    fn export_attributes(&mut self, count: u16) -> usize {
-        exporting::export_attributes(count)
     }
 
     fn two_tracers(&mut self) -> [Vec<String>; 2] {

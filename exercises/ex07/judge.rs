@@ -17,7 +17,6 @@ mod ids;
 mod lifetimes;
 mod model;
 mod parents;
-mod progress;
 mod propagation;
 mod recording;
 mod sampling;
@@ -35,14 +34,13 @@ const SPAN_B: Slot = 1;
 const SPAN_C: Slot = 2;
 const CTX_A: Slot = 0;
 const CTX_B: Slot = 1;
-const CTX_C: Slot = 2;
 const HEADERS: Slot = 0;
 const HEADERS_B: Slot = 1;
 
 /// A context that is only the target of a link.
 const LINKED: Slot = 9;
 
-/// More spans, attributes or links than a batch or a bounded list is likely to hold.
+/// More spans than a batch is likely to hold, but fewer than OpenTelemetry's queue of 2,048.
 const MANY: u16 = 1100;
 
 /// Like `matches_reference`, and reports a difference as a violation of `rule`.
@@ -62,25 +60,14 @@ fn matches_if_specified(case: &Case<'_, Script>) -> Result<(), Violation> {
 fn is_unspecified(step: &Step) -> bool {
     match step {
         Step::parse_traceparent { header } => is_later_version_with_final_dash(header),
-        Step::set_header { key, value, .. } if key == "tracestate" => has_empty_value(value),
-        Step::set_header { value, .. } => is_later_version_with_final_dash(value),
+        Step::set_header { key, value, .. } if key == "tracestate" => {
+            !generators::VALID_STATES.contains(&value.as_str())
+        }
         Step::set_state { state, .. } => !generators::VALID_STATES.contains(&state.as_str()),
-        Step::should_sample { sampler, .. } => model::constant_answer(*sampler).is_none(),
         _ => false,
     }
 }
 
 fn is_later_version_with_final_dash(traceparent: &str) -> bool {
     !traceparent.starts_with("00") && traceparent.ends_with('-')
-}
-
-/// Returns whether a `tracestate` has a member such as `a=`.
-fn has_empty_value(tracestate: &str) -> bool {
-    for member in tracestate.split(',') {
-        let member = member.trim_end_matches([' ', '\t']);
-        if let Some((_, "")) = member.split_once('=') {
-            return true;
-        }
-    }
-    false
 }

@@ -13,12 +13,8 @@ use serde::{Deserialize, Serialize};
 /// The number of a context, a carrier, a baggage, or a builder and its span.
 pub type Slot = u8;
 
-/// The attribute keys of scripts, besides those that start with `key-`. A submission may add
-/// others.
-pub const KEYS: [&str; 5] = ["cart", "user", "User", "user.id", " usér "];
-
-/// The span whose name is long, and has unusual characters.
-pub const LONG_NAME: Slot = Slot::MAX;
+/// The attribute keys of scripts. A submission may add others.
+pub const KEYS: [&str; 3] = ["cart", "user", "user.id"];
 
 /// The ID of the parent of a [`FixedContext`] that has a parent.
 pub const FIXED_PARENT: u64 = 7;
@@ -179,9 +175,9 @@ pub enum SamplerKind {
     On,
     /// `AlwaysOffSampler`.
     Off,
-    /// `RatioSampler`, with its ratio in thousandths. The ratio may be below 0 or above 1.
+    /// `RatioSampler`, with its ratio in thousandths.
     Ratio(i16),
-    /// A sampler whose answer the script sets, and which records its calls.
+    /// A sampler whose answer the script sets.
     Scripted,
 }
 
@@ -194,15 +190,6 @@ impl fmt::Display for SamplerKind {
             Self::Scripted => write!(f, "scripted_sampler"),
         }
     }
-}
-
-/// A call of the scripted sampler.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct SamplerCall {
-    /// The trace ID of the context, in hexadecimal.
-    pub trace: String,
-    /// The name of the span.
-    pub name: String,
 }
 
 /// A propagator.
@@ -231,8 +218,6 @@ pub enum WrongTime {
     NoEnd,
     /// A timestamp is more than a minute from now.
     NotCurrent,
-    /// `start_time` is earlier than the call of `start`.
-    EarlyStart,
     /// `end_time` is later than the end of the span.
     LateEnd,
     /// The timestamps do not reflect the time that passed between the calls.
@@ -295,11 +280,7 @@ pub struct Overlap {
 
 /// Returns the name of the span in a slot.
 pub fn name(span: Slot) -> String {
-    if span == LONG_NAME {
-        " GET /é?a=1\n".repeat(100)
-    } else {
-        format!("span-{span}")
-    }
+    format!("span-{span}")
 }
 
 /// Converts thousandths to a ratio.
@@ -402,9 +383,6 @@ runner::protocol! {
         fn format_traceparent(context: Slot) -> String => "ctx{context}.to_traceparent()";
         /// Parses a header.
         fn parse_traceparent(header: String) -> Option<Remote> => "TraceContext::from_traceparent({header:?})";
-        /// Formats a context as a header, and parses that header.
-        fn round_trip(context: Slot) -> Option<Remote> =>
-            "TraceContext::from_traceparent(&ctx{context}.to_traceparent())";
 
         /// Sets a header of a carrier.
         fn set_header(carrier: Slot, key: String, value: String) => "headers{carrier}.set({key:?}, {value:?}.into());";
@@ -440,8 +418,6 @@ runner::protocol! {
         fn remove_item(bag: Slot, key: String) => "bag{bag}.remove({key:?});";
         /// Returns all keys and values, sorted.
         fn items(bag: Slot) -> Vec<(String, String)> => "bag{bag}.iter()";
-        /// Clones a baggage into the slot `copy`.
-        fn clone_baggage(bag: Slot, copy: Slot) => "let mut bag{copy} = bag{bag}.clone();";
 
         /// Replaces the tracer and its exporter, and forgets all builders and spans.
         fn new_tracer(sampler: SamplerKind) =>
@@ -450,8 +426,6 @@ runner::protocol! {
         fn drop_tracer() => "drop(tracer);";
         /// Creates a builder with the tracer.
         fn build(span: Slot) => { format!("let build{span} = tracer.span({:?});", name(*span)) };
-        /// Creates a builder without a tracer.
-        fn build_alone(span: Slot) => { format!("let build{span} = SpanBuilder::new({:?});", name(*span)) };
         /// Creates a builder with the tracer, for a child of the context `parent`.
         fn build_under(span: Slot, parent: Slot) => {
             format!("let build{span} = tracer.span_with_parent({:?}, &ctx{parent});", name(*span))
@@ -490,9 +464,7 @@ runner::protocol! {
         /// Flushes, and returns the sorted names of all spans that were ever exported.
         fn flush() -> Vec<String> => "tracer.flush(); exported.names()";
 
-        /// Returns the name of a span that was ended with `end`.
-        fn span_name(span: Slot) -> Option<String> => "data{span}.name";
-        /// Returns the kind of a span. This step and the next six read the data that `end`
+        /// Returns the kind of a span. This step and the next five read the data that `end`
         /// returned, or else flush and read the exported span.
         fn kind(span: Slot) -> Option<Kind> => "data{span}.kind // or that of the exported span";
         /// Returns the attributes of a span.
@@ -505,9 +477,6 @@ runner::protocol! {
         fn links(span: Slot) -> Option<Vec<(Remote, String)>> => "data{span}.links // or those of the exported span";
         /// Returns the IDs of a span.
         fn span_ids(span: Slot) -> Option<Ids> => "data{span}.context // or that of the exported span";
-        /// Returns the sampled flag of a span, and the members of its `trace_state`.
-        fn span_state(span: Slot) -> Option<(bool, Vec<String>)> =>
-            "(data{span}.context.flags.is_sampled(), data{span}.context.trace_state)";
         /// Lets a span with two events last a while, and returns the mistake in its timestamps.
         fn find_wrong_time(is_dropped: bool) -> Option<WrongTime> => {
             let ending = if *is_dropped { "a drop" } else { "`end`" };
@@ -522,56 +491,28 @@ runner::protocol! {
             let sampler = SamplerKind::Ratio(*per_mille);
             format!("{sampler}.should_sample(&ctx, \"any\") // on {count} random traces, number {seed}")
         };
-        /// Drops `count` roots of a tracer with a ratio, and counts the exported spans.
-        fn count_exported_roots(per_mille: i16, count: u16) -> u32 => {
-            let sampler = SamplerKind::Ratio(*per_mille);
-            format!("tracer.span(\"any\").start(); // {count} times, with {sampler}")
-        };
         /// Sets the answer of the scripted sampler.
         fn set_decision(decision: bool) => "scripted_sampler.answer_with({decision});";
-        /// Returns and forgets the calls of the scripted sampler.
-        fn sampler_calls() -> Vec<SamplerCall> => "scripted_sampler.take_calls()";
 
         /// Sets whether exports succeed from now on.
         fn exporter_works(works: bool) => "exporter.works({works});";
-        /// Returns whether `StdoutExporter` accepts a span, and also an empty batch.
-        fn print_span() -> bool => "StdoutExporter.export(spans).is_ok() && StdoutExporter.export(vec![]).is_ok()";
-        /// Passes a span to a `JaegerExporter` that has no collector.
-        fn send_span(endpoint: String) => "let _ = JaegerExporter::new({endpoint:?}).export(vec![span]);";
         /// Makes calls on two threads. A thread that flushes returns the names exported by then.
         fn race_exports(first: ExportCall, second: ExportCall, schedule: Schedule) -> Raced<Vec<String>> =>
             "race(|| {first}, || {second}) // exported.names() after each flush";
 
-        /// Drops `spans` spans and flushes, in three rounds. Returns the most calls of `export` in a
+        /// Drops `spans` spans and flushes, in three rounds. Returns the fewest calls of `export` in a
         /// round. This step and all later ones have tracers of their own.
         fn count_exports(spans: u16) -> u32 =>
-            "tracer.span(\"any\").start(); // {spans} times, then tracer.flush(); the most export calls in any of 3 rounds";
+            "tracer.span(\"any\").start(); // {spans} times, then tracer.flush(); the fewest export calls in any of 3 rounds";
         /// Drops `spans` spans and flushes. During the first export, another thread flushes if
         /// `flushes`, and drops one more span.
         fn overlap(spans: u16, flushes: bool) -> Overlap => {
             let other = if *flushes { "flushes and drops a span" } else { "drops a span" };
             format!("/* {spans} spans end */ tracer.flush(); /* during the first `export`, another thread {other} */ tracer.flush();")
         };
-        /// Drops `spans` spans while an export is held up, then flushes. Returns the number of
-        /// exports of those spans.
-        fn export_backlog(spans: u32) -> u32 =>
-            "/* while one `export` is slow, {spans} spans end */ tracer.flush(); // how many of them were exported";
         /// Drops `spans` spans, then flushes.
         fn export_many(spans: u16) -> Tally =>
             "for n in 0..{spans} {{ tracer.span(n.to_string()).start(); }} tracer.flush();";
-        /// Counts the exports of a span that ends after an outage of the exporter.
-        fn export_after_outage(spans: u16, flushes: u8) -> usize =>
-            "/* export fails for {flushes} flushes of {spans} spans, then works */ tracer.span(\"later\").start(); tracer.flush(); exported.count(\"later\")";
-        /// Drops `spans` spans while the calls of `export` with these numbers fail, counting from 1.
-        fn export_with_failures(spans: u16, failures: Vec<u32>) -> Tally =>
-            "/* only the calls {failures:?} of `export` fail; {spans} spans end */ tracer.flush(); // again after each failure";
-        /// Starts `traces` chains of `depth` spans, and only then drops them. Returns the number of
-        /// exported spans.
-        fn export_active_spans(traces: u16, depth: u16) -> usize =>
-            "/* start {traces} traces of {depth} nested spans, then drop them all */ tracer.flush(); // how many were exported";
-        /// Returns how many of `count` attributes of a dropped span reach the exporter.
-        fn export_attributes(count: u16) -> usize =>
-            "for n in 0..{count} {{ span.set_attribute(format!(\"key-{{n}}\"), AttributeValue::Int(n)); }} drop(span); tracer.flush(); // how many attributes were exported";
         /// Returns the names that each of two tracers exports.
         fn two_tracers() -> [Vec<String>; 2] =>
             "tracer_a.span(\"a\").start(); tracer_b.span(\"b\").start(); /* flush both */ [exported_a.names(), exported_b.names()]";

@@ -1,15 +1,11 @@
-//! The workloads of the budgets: spans from start to export, and context propagation.
+//! The workload of the budget: spans from start to export.
 
-use ex07::{
-    AlwaysOnSampler, AttributeValue, Carrier, ExportError, Propagator, Span, SpanExporter, SpanId, TraceContext,
-    TraceFlags, TraceId, Tracer, W3CTraceContextPropagator,
-};
+use ex07::{AlwaysOnSampler, AttributeValue, ExportError, Span, SpanExporter, Tracer};
 use runner::Work;
-use std::collections::HashMap;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 
-runner::workloads! { spans, inject_extract }
+runner::workloads! { spans }
 
 /// An exporter that counts.
 #[derive(Default)]
@@ -40,51 +36,5 @@ fn spans(size: usize) -> Work {
         drop(request);
         tracer.flush();
         counter.0.load(Relaxed) - before
-    })
-}
-
-/// Headers in a map.
-#[derive(Default)]
-struct Headers(HashMap<String, String>);
-
-impl Carrier for Headers {
-    fn get(&self, key: &str) -> Option<&str> {
-        self.0.get(key).map(String::as_str)
-    }
-
-    fn set(&mut self, key: &str, value: String) {
-        match self.0.get_mut(key) {
-            Some(there) => *there = value,
-            None => drop(self.0.insert(key.to_owned(), value)),
-        }
-    }
-
-    fn keys(&self) -> Vec<&str> {
-        self.0.keys().map(String::as_str).collect()
-    }
-}
-
-/// Sends `size` contexts through headers; adds up what arrives.
-fn inject_extract(size: usize) -> Work {
-    let mut headers = Headers::default();
-    let contexts: Vec<TraceContext> = (1..=size as u64)
-        .map(|number| TraceContext {
-            trace_id: TraceId(u128::from(number) << 64 | 7),
-            span_id: SpanId(number),
-            parent_span_id: None,
-            flags: TraceFlags::with_sampled(number % 2 == 0),
-            trace_state: "congo=t61rcWkgMzE,rojo=00f067aa0ba902b7".to_owned(),
-        })
-        .collect();
-    runner::work(move || {
-        let mut sum = 0_u64;
-        for context in &contexts {
-            W3CTraceContextPropagator.inject(context, &mut headers);
-            if let Some(arrived) = W3CTraceContextPropagator.extract(&headers) {
-                let flag = u64::from(arrived.flags.is_sampled());
-                sum = sum.wrapping_add((arrived.trace_id.0 >> 64) as u64 ^ arrived.span_id.0 << 1 ^ flag);
-            }
-        }
-        sum
     })
 }

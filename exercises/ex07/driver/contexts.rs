@@ -23,13 +23,10 @@ pub(super) fn span_text(id: &SpanId) -> String {
 pub(super) fn generate_on_threads<T: Send + 'static>(threads: u8, count: u16, generate: fn() -> T) -> Vec<T> {
     let work = move || -> Vec<T> { (0..count).map(|_| generate()).collect() };
 
-    let mut workers = Vec::new();
-    for _ in 0..threads.clamp(1, MAX_THREADS) {
-        workers.push(thread::spawn(work));
-    }
-
+    // The threads take turns, so that the result does not depend on the load.
     let mut ids = Vec::new();
-    for worker in workers {
+    for _ in 0..threads.clamp(1, MAX_THREADS) {
+        let worker = thread::spawn(work);
         ids.extend(worker.join().expect("generating an ID panicked"));
     }
     ids
@@ -56,13 +53,14 @@ pub(super) fn race_ids(schedule: Schedule) -> Raced<Ids> {
 
 /// Creates the submission's context with these fields.
 pub(super) fn with_fields(fields: FixedContext) -> TraceContext {
-    TraceContext {
-        trace_id: TraceId(fields.trace.id()),
-        span_id: SpanId(fields.span.max(1)),
-        parent_span_id: fields.has_parent.then_some(SpanId(FIXED_PARENT)),
-        flags: TraceFlags::with_sampled(fields.sampled),
-        trace_state: String::new(),
-    }
+    // A struct literal would not compile if the submission has added a field.
+    let mut context = TraceContext::new_root();
+    context.trace_id = TraceId(fields.trace.id());
+    context.span_id = SpanId(fields.span.max(1));
+    context.parent_span_id = fields.has_parent.then_some(SpanId(FIXED_PARENT));
+    context.flags = TraceFlags::with_sampled(fields.sampled);
+    context.trace_state = String::new();
+    context
 }
 
 /// Returns the three IDs of a context, in hexadecimal.

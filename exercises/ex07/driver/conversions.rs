@@ -27,14 +27,16 @@ pub(super) fn to_value(value: Value) -> AttributeValue {
     }
 }
 
-fn from_value(value: &AttributeValue) -> Value {
+#[allow(unreachable_patterns, reason = "a submission may add variants")]
+fn from_value(value: &AttributeValue) -> Option<Value> {
     match value {
-        AttributeValue::String(text) => Value::String(text.clone()),
-        AttributeValue::Int(number) => Value::Int(*number),
-        AttributeValue::Float(number) => Value::Float(*number),
-        AttributeValue::Bool(flag) => Value::Bool(*flag),
-        AttributeValue::StringArray(texts) => Value::StringArray(texts.clone()),
-        AttributeValue::IntArray(numbers) => Value::IntArray(numbers.clone()),
+        AttributeValue::String(text) => Some(Value::String(text.clone())),
+        AttributeValue::Int(number) => Some(Value::Int(*number)),
+        AttributeValue::Float(number) => Some(Value::Float(*number)),
+        AttributeValue::Bool(flag) => Some(Value::Bool(*flag)),
+        AttributeValue::StringArray(texts) => Some(Value::StringArray(texts.clone())),
+        AttributeValue::IntArray(numbers) => Some(Value::IntArray(numbers.clone())),
+        _ => None,
     }
 }
 
@@ -50,9 +52,9 @@ pub(super) fn to_attributes(attributes: Attributes) -> HashMap<String, Attribute
 pub(super) fn from_attributes(attributes: &HashMap<String, AttributeValue>) -> Attributes {
     let mut converted = Vec::new();
     for (key, value) in attributes {
-        let is_from_script = KEYS.contains(&key.as_str()) || key.starts_with("key-");
-        if is_from_script {
-            converted.push((key.clone(), from_value(value)));
+        let is_from_script = KEYS.contains(&key.as_str());
+        if is_from_script && let Some(value) = from_value(value) {
+            converted.push((key.clone(), value));
         }
     }
     to_btree_map(converted)
@@ -66,21 +68,25 @@ pub(super) fn to_status(status: Status) -> SpanStatus {
     }
 }
 
-pub(super) fn status_of(span: Span) -> Status {
-    match span.status {
-        SpanStatus::Unset => Status::Unset,
-        SpanStatus::Ok => Status::Ok,
-        SpanStatus::Error { message } => Status::Error(message),
+#[allow(unreachable_patterns, reason = "a submission may add variants")]
+pub(super) fn status_of(span: &Span) -> Option<Status> {
+    match &span.status {
+        SpanStatus::Unset => Some(Status::Unset),
+        SpanStatus::Ok => Some(Status::Ok),
+        SpanStatus::Error { message } => Some(Status::Error(message.clone())),
+        _ => None,
     }
 }
 
-pub(super) fn kind_of(span: &Span) -> Kind {
+#[allow(unreachable_patterns, reason = "a submission may add variants")]
+pub(super) fn kind_of(span: &Span) -> Option<Kind> {
     match span.kind {
-        SpanKind::Internal => Kind::Internal,
-        SpanKind::Server => Kind::Server,
-        SpanKind::Client => Kind::Client,
-        SpanKind::Producer => Kind::Producer,
-        SpanKind::Consumer => Kind::Consumer,
+        SpanKind::Internal => Some(Kind::Internal),
+        SpanKind::Server => Some(Kind::Server),
+        SpanKind::Client => Some(Kind::Client),
+        SpanKind::Producer => Some(Kind::Producer),
+        SpanKind::Consumer => Some(Kind::Consumer),
+        _ => None,
     }
 }
 

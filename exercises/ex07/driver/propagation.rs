@@ -1,8 +1,7 @@
 //! Carriers and propagators.
 
-use super::Driver;
 use ex07::{Carrier, CompositePropagator, Propagator, TraceContext, W3CTraceContextPropagator};
-use ex07_protocol::{PropagatorKind, Slot};
+use ex07_protocol::PropagatorKind;
 use runner::collections::VecMap;
 use std::sync::Arc;
 
@@ -80,12 +79,6 @@ pub(super) fn composite_inject(kinds: &[PropagatorKind], context: &TraceContext,
     composite(kinds).inject(context, headers);
 }
 
-/// Extracts a context from a carrier. A script has one composite for each list of propagators.
-pub(super) fn composite_extract(driver: &mut Driver, kinds: &[PropagatorKind], carrier: Slot) -> Option<TraceContext> {
-    let propagator = driver
-        .composites
-        .entry(kinds.to_vec())
-        .or_insert_with(|| composite(kinds));
-    let headers = driver.carriers.entry(carrier).or_default();
-    propagator.extract(headers)
+pub(super) fn composite_extract(kinds: &[PropagatorKind], headers: &Headers) -> Option<TraceContext> {
+    composite(kinds).extract(headers)
 }

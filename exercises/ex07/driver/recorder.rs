@@ -3,7 +3,7 @@
 use ex07::{ExportError, Span, SpanExporter};
 use ex07_protocol::Tally;
 use runner::sorting::sort;
-use std::sync::atomic::{AtomicBool, AtomicU32, AtomicUsize, Ordering::SeqCst};
+use std::sync::atomic::{AtomicBool, AtomicU32, Ordering::SeqCst};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 /// An exporter that stores the spans that it accepts.
@@ -13,8 +13,6 @@ pub(super) struct Recorder {
     /// The number of successful calls with at least one span.
     calls: AtomicU32,
     broken: AtomicBool,
-    /// The total size of the batches that failed.
-    refused: AtomicUsize,
 }
 
 impl Recorder {
@@ -47,11 +45,6 @@ impl Recorder {
         self.calls.load(SeqCst)
     }
 
-    /// Returns the total size of the batches that failed.
-    pub(super) fn refused(&self) -> usize {
-        self.refused.load(SeqCst)
-    }
-
     pub(super) fn set_working(&self, works: bool) {
         self.broken.store(!works, SeqCst);
     }
@@ -60,7 +53,6 @@ impl Recorder {
 impl SpanExporter for Recorder {
     fn export(&self, spans: Vec<Span>) -> Result<(), ExportError> {
         if self.broken.load(SeqCst) {
-            self.refused.fetch_add(spans.len(), SeqCst);
             return Err(ExportError::Failed("told not to work".to_owned()));
         }
         if !spans.is_empty() {

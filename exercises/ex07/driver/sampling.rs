@@ -1,20 +1,17 @@
 //! Creates samplers, and measures the fraction that a `RatioSampler` samples.
 
-use std::mem;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering::SeqCst};
-use std::sync::{Arc, Mutex, PoisonError};
 
-use ex07::{AlwaysOffSampler, AlwaysOnSampler, RatioSampler, Sampler, TraceContext, Tracer};
-use ex07_protocol::{FixedContext, SamplerCall, SamplerKind, TraceBits, ratio};
+use ex07::{AlwaysOffSampler, AlwaysOnSampler, RatioSampler, Sampler, TraceContext};
+use ex07_protocol::{FixedContext, SamplerKind, TraceBits, ratio};
 
-use super::recorder::Recorder;
 use super::{Driver, contexts};
 
-/// A sampler whose answer the script sets, and which records its calls. At first it samples.
+/// A sampler whose answer the script sets. At first it samples.
 #[derive(Debug, Default)]
 pub(super) struct ScriptedSampler {
     refuses: AtomicBool,
-    calls: Mutex<Vec<SamplerCall>>,
 }
 
 impl ScriptedSampler {
@@ -22,21 +19,10 @@ impl ScriptedSampler {
     pub(super) fn answer_with(&self, decision: bool) {
         self.refuses.store(!decision, SeqCst);
     }
-
-    /// Returns and forgets the recorded calls.
-    pub(super) fn take_calls(&self) -> Vec<SamplerCall> {
-        let mut calls = self.calls.lock().unwrap_or_else(PoisonError::into_inner);
-        mem::take(&mut *calls)
-    }
 }
 
 impl Sampler for ScriptedSampler {
-    fn should_sample(&self, context: &TraceContext, name: &str) -> bool {
-        let mut calls = self.calls.lock().unwrap_or_else(PoisonError::into_inner);
-        calls.push(SamplerCall {
-            trace: contexts::trace_text(&context.trace_id),
-            name: name.to_owned(),
-        });
+    fn should_sample(&self, _: &TraceContext, _: &str) -> bool {
         !self.refuses.load(SeqCst)
     }
 }
@@ -46,7 +32,7 @@ pub(super) fn sampler(driver: &Driver, kind: SamplerKind) -> Arc<dyn Sampler> {
     match kind {
         SamplerKind::On => Arc::new(AlwaysOnSampler),
         SamplerKind::Off => always_off(),
-        SamplerKind::Ratio(per_mille) => Arc::new(RatioSampler::new(ratio(per_mille))),
+        SamplerKind::Ratio(per_mille) => with_ratio(per_mille),
         SamplerKind::Scripted => Arc::clone(&driver.scripted_sampler) as Arc<dyn Sampler>,
     }
 }
@@ -54,6 +40,11 @@ pub(super) fn sampler(driver: &Driver, kind: SamplerKind) -> Arc<dyn Sampler> {
 /// Separate from `sampler`, so that the other samplers compile without `AlwaysOffSampler`.
 fn always_off() -> Arc<dyn Sampler> {
     Arc::new(AlwaysOffSampler)
+}
+
+/// Separate from `sampler`, so that the other samplers compile without `RatioSampler`.
+fn with_ratio(per_mille: i16) -> Arc<dyn Sampler> {
+    Arc::new(RatioSampler::new(ratio(per_mille)))
 }
 
 /// Advances `state`, and returns 64 uniform bits (SplitMix64; Steele et al. 2014).
@@ -89,17 +80,4 @@ pub(super) fn count_sampled(per_mille: i16, seed: u64, count: u16) -> u32 {
         }
     }
     sampled
-}
-
-/// Drops `count` root spans of a tracer with a ratio, and counts the exported spans.
-pub(super) fn count_exported_roots(per_mille: i16, count: u16) -> u32 {
-    let exporter = Arc::new(Recorder::default());
-    let sampler = Arc::new(RatioSampler::new(ratio(per_mille)));
-    let tracer = Tracer::new("service", sampler, exporter.clone());
-
-    for _ in 0..count {
-        drop(tracer.span("any").start());
-    }
-    tracer.flush();
-    exporter.spans().len() as u32
 }

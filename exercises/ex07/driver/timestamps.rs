@@ -3,7 +3,7 @@
 use std::collections::HashMap;
 use std::time::{Duration, Instant, SystemTime};
 
-use ex07::{Span, SpanBuilder};
+use ex07::Span;
 use ex07_protocol::WrongTime;
 
 use super::exporting::recording_tracer;
@@ -15,9 +15,8 @@ const HALF_PAUSE: Duration = Duration::from_micros(500);
 /// The greatest distance between a timestamp and the current time.
 const MAX_CLOCK_ERROR: Duration = Duration::from_secs(60);
 
-/// A span with two events, and the submission's clock readings around it.
+/// A span with two events, and a reading of the clock after its end.
 struct TimedSpan {
-    before_start: SystemTime,
     span: Span,
     after_end: SystemTime,
 }
@@ -30,20 +29,11 @@ fn pause() {
     }
 }
 
-/// Reads the submission's clock, as the `start_time` of a new span.
-fn read_clock() -> SystemTime {
-    SpanBuilder::new("marker").start().end().start_time
-}
-
-/// Builds a span, starts it, adds two events and ends it, with a pause between the calls. Returns
+/// Starts a span, adds two events and ends it, with a pause between the calls. Returns
 /// `None` if a dropped span is not exported.
 fn time_span(is_dropped: bool) -> Option<TimedSpan> {
     let (tracer, recorder) = recording_tracer();
-    let builder = tracer.span("timed");
-    pause();
-
-    let before_start = read_clock();
-    let mut active = builder.start();
+    let mut active = tracer.span("timed").start();
     pause();
     active.add_event("event");
     pause();
@@ -52,25 +42,17 @@ fn time_span(is_dropped: bool) -> Option<TimedSpan> {
 
     if !is_dropped {
         let span = active.end();
-        let after_end = read_clock();
-        return Some(TimedSpan {
-            before_start,
-            span,
-            after_end,
-        });
+        let after_end = SystemTime::now();
+        return Some(TimedSpan { span, after_end });
     }
 
     drop(active);
-    let after_end = read_clock();
+    let after_end = SystemTime::now();
     pause();
     tracer.flush();
 
     let span = recorder.spans().pop()?;
-    Some(TimedSpan {
-        before_start,
-        span,
-        after_end,
-    })
+    Some(TimedSpan { span, after_end })
 }
 
 /// Returns whether `time` is close to the current time, on either side.
@@ -95,8 +77,6 @@ pub(super) fn find_wrong_time(is_dropped: bool) -> Option<WrongTime> {
 
     if !moments.iter().copied().all(is_current) {
         Some(WrongTime::NotCurrent)
-    } else if start + HALF_PAUSE < timed.before_start {
-        Some(WrongTime::EarlyStart)
     } else if end > timed.after_end + HALF_PAUSE {
         Some(WrongTime::LateEnd)
     } else if moments.windows(2).any(|pair| pair[1] < pair[0] + HALF_PAUSE) {

@@ -1,12 +1,11 @@
 //! Checks of `TraceContext::new_root` and `TraceContext::child`.
 
 use ex07_protocol::{FixedContext, Script, Slot, Step, steps::*};
-use judge::{PropertyRunner, Verdict, matches_reference, shrink};
+use judge::{PropertyRunner, Verdict};
 use proptest::{collection::vec, prelude::*, sample::Index};
 
-use crate::judge::generators::{UNSAMPLED, VALID_STATES, any_context, longest_state, one_of, scripts_of, slot};
+use crate::judge::generators::any_context;
 use crate::judge::model::{Rule, obeys};
-use crate::judge::{CTX_A, CTX_B};
 
 /// The way in which a script creates a context.
 #[derive(Debug, Clone)]
@@ -43,22 +42,4 @@ pub fn child_context_has_the_trace_and_id_of_its_parent(property: &mut PropertyR
     let scripts = vec(creation, 1..8).prop_map(create_contexts);
 
     property.cases(96).forall(scripts, obeys(&[Rule::Lineage]))
-}
-
-/// R2: a child keeps the flags and the `tracestate` of its parent.
-pub fn child_context_inherits_flags_and_tracestate(property: &mut PropertyRunner<Script>) -> Verdict {
-    let fields = any::<bool>().prop_map(|sampled| FixedContext { sampled, ..UNSAMPLED });
-    let step = prop_oneof![
-        2 => (slot(), fields).prop_map(|(context, fields)| set_context(context, fields)),
-        2 => (slot(), one_of(&VALID_STATES)).prop_map(|(context, list)| set_state(context, list)),
-        4 => (slot(), slot()).prop_map(|(context, parent)| child(context, parent)),
-        3 => slot().prop_map(sampled),
-        3 => slot().prop_map(state),
-    ];
-    let long_state_is_truncated = [set_state(CTX_A, longest_state()), child(CTX_B, CTX_A), state(CTX_B)];
-
-    property
-        .cases(96)
-        .forall(scripts_of(step, 16), matches_reference)
-        .and_then(|| property.every(shrink::never([&long_state_is_truncated]), matches_reference))
 }

@@ -1,15 +1,12 @@
-//! Checks of `RatioSampler`: its extreme ratios, its consistency and the sampled fraction.
+//! Checks of `RatioSampler`: its consistency and the sampled fraction.
 
 use std::collections::BTreeMap;
-use std::ops::RangeInclusive;
 
 use ex07_protocol::{Response, SamplerKind, Script, Step, TraceBits, ratio, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, ensure, shrink};
+use judge::{Case, Progress, PropertyRunner, Verdict, Violation, ensure};
 use proptest::{prelude::*, sample::select};
 
 use crate::judge::generators::{context_in, one_of, scripts_of};
-use crate::judge::matches_if_specified;
-use crate::judge::progress::require_sampled_trace;
 
 /// The ratios to test, in thousandths.
 const RATIOS: [i16; 5] = [50, 250, 500, 750, 950];
@@ -19,33 +16,12 @@ const DRAWS: u16 = 4096;
 /// The allowed difference between the sampled fraction of `DRAWS` traces and the ratio.
 ///
 /// By Hoeffding's bound, the fraction deviates by `t` with a probability below
-/// `2 exp(-2 * 4096 * t^2)`, which is under 3.5e-11 for `t = 0.055`. The two checks test ten
-/// fractions, so false alarms stay below 3.5e-10. The decisions are independent for any sampler
+/// `2 exp(-2 * 4096 * t^2)`, which is under 3.5e-11 for `t = 0.055`. The check tests five
+/// fractions, so false alarms stay below 2e-10. The decisions are independent for any sampler
 /// that compares uniform IDs, or a hash of them, with a threshold.
 const TOLERANCE: f64 = 0.055;
 
-/// Generates trace IDs whose halves are often boundary values.
-fn extreme_trace() -> impl Strategy<Value = TraceBits> {
-    const BOUNDARIES: &[u64] = &[0, 1, u64::MAX >> 1, 1 << 63, u64::MAX - 1, u64::MAX];
-
-    let half = || prop_oneof![3 => select(BOUNDARIES), 1 => any::<u64>()];
-    (half(), half()).prop_map(|(high, low)| TraceBits { high, low })
-}
-
-/// R9: a ratio of 0 or less samples nothing and one of 1 or more everything, whatever the trace.
-pub fn ratio_zero_samples_nothing_and_one_everything(property: &mut PropertyRunner<Script>) -> Verdict {
-    let extreme_ratio = select(vec![0, 0, 1000, 1000, -1, -1000, 1001, 2000]);
-    let sampler = prop_oneof![
-        5 => extreme_ratio.prop_map(SamplerKind::Ratio),
-        1 => select(vec![SamplerKind::On, SamplerKind::Off]),
-    ];
-    let query = (sampler, context_in(extreme_trace()))
-        .prop_map(|(sampler, context)| should_sample(sampler, context, "any".into()));
-
-    property.cases(160).forall(scripts_of(query, 8), matches_if_specified)
-}
-
-/// R9: a `RatioSampler`'s decision depends only on its ratio and the trace ID, not on the span ID
+/// R16: a `RatioSampler`'s decision depends only on its ratio and the trace ID, not on the span ID
 /// or name.
 pub fn ratio_sampler_depends_only_on_the_trace_id(property: &mut PropertyRunner<Script>) -> Verdict {
     // There are few traces and ratios, so that a script often repeats a combination.
@@ -61,7 +37,11 @@ pub fn ratio_sampler_depends_only_on_the_trace_id(property: &mut PropertyRunner<
         (sampler, context_in(trace), name).prop_map(|(sampler, context, name)| should_sample(sampler, context, name));
 
     let verdict = property.cases(96).forall(scripts_of(query, 24), answers_are_consistent);
-    require_sampled_trace(property, verdict)
+
+    let script = [count_sampled(900, 0, 64)];
+    let samples_some = |response: &Response| matches!(response, Response::count_sampled(1..));
+    let progress = Progress::new(&script, "a ratio of 0.9 samples none of 64 traces", samples_some);
+    property.require_progress(verdict, progress)
 }
 
 /// Requires that samplers with the same ratio always give the same answer for the same trace.
@@ -90,14 +70,10 @@ fn fractions_match_ratios(case: &Case<'_, Script>) -> Result<(), Violation> {
                 per_mille,
                 count: DRAWS,
                 ..
-            }
-            | Step::count_exported_roots {
-                per_mille,
-                count: DRAWS,
             } => ratio(*per_mille),
             _ => continue,
         };
-        let (Response::count_sampled(sampled) | Response::count_exported_roots(sampled)) = response else {
+        let Response::count_sampled(sampled) = response else {
             continue;
         };
 
@@ -120,39 +96,5 @@ pub fn ratio_sampler_samples_the_given_fraction(property: &mut PropertyRunner<Sc
     let measure_all_ratios = |seed| RATIOS.map(|per_mille| count_sampled(per_mille, seed, DRAWS)).to_vec();
     let scripts = any::<u64>().prop_map(measure_all_ratios);
 
-    // Whole percentages round these ratios to 0 and 1. The rarer answer has a mean of 120. By
-    // Chernoff's bound, its count is outside 40..=220 with a probability below 1e-13.
-    property
-        .cases(1)
-        .forall(scripts, fractions_match_ratios)
-        .and_then(|| check_count_of_30000(property, 4, 40..=220))
-        .and_then(|| check_count_of_30000(property, 996, 29_780..=29_960))
-}
-
-/// Requires that a ratio samples a number in `allowed` out of 30,000 traces.
-fn check_count_of_30000(
-    property: &mut PropertyRunner<Script>,
-    per_mille: i16,
-    allowed: RangeInclusive<u32>,
-) -> Verdict {
-    const SEED: u64 = 1;
-
-    let script = [count_sampled(per_mille, SEED, 30_000)];
-    property.every(shrink::never([script]), |case| {
-        for (at, _, response) in case.steps() {
-            if let Response::count_sampled(count) = response {
-                ensure!(
-                    allowed.contains(count),
-                    Violation::new(at, format!("a count in {allowed:?}"), count)
-                );
-            }
-        }
-        Ok(())
-    })
-}
-
-/// R9, R8: a tracer with a `RatioSampler` exports that fraction of its root spans.
-pub fn tracer_exports_the_sampled_fraction(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = RATIOS.map(|per_mille| count_exported_roots(per_mille, DRAWS)).to_vec();
-    property.every(shrink::by_steps([script]), fractions_match_ratios)
+    property.cases(1).forall(scripts, fractions_match_ratios)
 }

@@ -3,29 +3,18 @@
 use ex07_protocol::{FixedContext, Slot, Step, TraceBits, steps::*};
 use proptest::{collection::vec, prelude::*, sample::select};
 
-use crate::judge::{CTX_A, HEADERS, MANY};
+use crate::judge::{CTX_A, HEADERS};
 
 /// The trace ID of sample headers.
 pub const TRACE: &str = "12345678901234567890123456789012";
 /// The span ID of sample headers.
 pub const SPAN: &str = "1234567890123456";
 
-/// The most members of a `tracestate`.
-pub const MAX_MEMBERS: usize = 32;
-/// The most characters of a key or a value in a `tracestate`.
-pub const MAX_CHARS: usize = 256;
-
 /// `tracestate` values that are valid in both levels of the standard.
-pub const VALID_STATES: [&str; 10] = [
+pub const VALID_STATES: [&str; 4] = [
     "foo=1",
     "foo=1,bar=2",
-    "foo=1 \t , \t bar=2",
-    "foo=1,,bar=2,",
     "rojo=00f067aa0ba902b7,congo=t61rcWkgMzE",
-    "t3n@vendor=a b",
-    "1ab@sys=x",
-    "a_b-c*d/e=!~:;",
-    "z=0123456789 abc",
     "foo=1,bar=2,rojo=1,congo=2,baz=3",
 ];
 
@@ -103,26 +92,4 @@ pub fn set_tracestate(list: impl Into<String>) -> Step {
 /// Returns the steps that extract [`CTX_A`] from a sampled header that also has an unknown flag.
 pub fn receive_unknown_flag() -> Vec<Step> {
     vec![set_traceparent(header_with_flags(0b11)), receive(CTX_A, HEADERS)]
-}
-
-/// Returns a `tracestate` with this number of valid members.
-pub fn state_with_members(count: usize) -> String {
-    let members: Vec<String> = (0..count).map(|number| format!("k{number}={number}")).collect();
-    members.join(",")
-}
-
-/// Returns a valid `tracestate` with the most members, the longest keys and the longest values.
-pub fn longest_state() -> String {
-    let digits = MAX_CHARS - 1;
-
-    let mut members = Vec::new();
-    for number in 0..MAX_MEMBERS {
-        members.push(format!("k{number:0digits$}=V{number:0digits$}"));
-    }
-    members.join(",")
-}
-
-/// Returns a long text with padding, upper case and multi-byte characters.
-pub fn long_text() -> String {
-    " Aé%20;\n".repeat(MANY.into())
 }

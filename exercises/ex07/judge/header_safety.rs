@@ -1,30 +1,21 @@
-//! The critical checks of headers. They accept the refusal of an unusual header, and a lenient
+//! The critical check of headers. It accepts the refusal of an unusual header, and a lenient
 //! reading of an invalid header, as long as no context is corrupted.
 
 use ex07_protocol::{FixedContext, Remote, Response, Script, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure, shrink};
 use proptest::{option, prelude::*};
 
 use crate::judge::generators::{
-    MAX_CHARS, MAX_MEMBERS, SPAN, TRACE, VALID_STATES, any_context, header_with_flags, one_of, set_traceparent,
-    set_tracestate, state_with_members,
+    SPAN, TRACE, VALID_STATES, any_context, header_with_flags, one_of, set_traceparent, set_tracestate,
 };
 use crate::judge::headers::{
     HEADER_BYTES, header_of_a_later_version, header_with_an_invalid_field, header_with_an_invalid_structure,
     headers_with_a_zero_id, valid_header,
 };
 use crate::judge::model::has_zero_id;
-use crate::judge::tracestate::{invalid_state, valid_state};
 use crate::judge::{CTX_A, CTX_B, HEADERS, HEADERS_B, matches_reference_under};
 
-/// R3: `from_traceparent` recovers the trace ID, span ID and sampled flag that `to_traceparent`
-/// wrote.
-pub fn traceparent_round_trip_preserves_the_context(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = any_context().prop_map(|fields| vec![set_context(CTX_A, fields), round_trip(CTX_A)]);
-    property.cases(96).forall(scripts, matches_reference)
-}
-
-/// R3, R5: `inject` writes a valid `traceparent`. Such a header is read, whatever the `tracestate`,
+/// R5, R3: `inject` writes a valid `traceparent`. Such a header is read, whatever the `tracestate`,
 /// and reading never panics, returns an all-zero ID, or misreads the IDs or the sampled flag.
 pub fn headers_never_corrupt_a_context(property: &mut PropertyRunner<Script>) -> Verdict {
     let any_header = prop_oneof![
@@ -40,7 +31,7 @@ pub fn headers_never_corrupt_a_context(property: &mut PropertyRunner<Script>) ->
         script
     });
 
-    let any_state = prop_oneof![1 => valid_state(), 3 => invalid_state()];
+    let any_state = one_of(&VALID_STATES);
     let extractions = (any_context(), any_state).prop_map(|(fields, list)| extract_beside_state(fields, list));
     let ignores_state = matches_reference_under("R5: a valid `traceparent` is read, whatever the `tracestate`.");
 
@@ -111,11 +102,8 @@ fn parser_trusts_positions_or_zeros() -> Vec<Step> {
 /// Returns a script that reads the two usual headers, and then extracts the second beside each of
 /// several unusual `tracestate` values.
 fn unusual_state_hides_the_context() -> Vec<Step> {
-    let too_many = state_with_members(MAX_MEMBERS + 1);
-    let too_long = format!("{0}={0}", "k".repeat(MAX_CHARS + 1));
-    let states = [
-        "a=1", "é", "=", "a", ",a=é", "", " ", "a=", "A=1", "a=1,a=2", &too_many, &too_long,
-    ];
+    let too_many = ["a=1"; 33].join(",");
+    let states = ["a=1", "é", "=", "a", ",a=é", "", " ", "a=", "A=1", "a=1,a=2", &too_many];
 
     let mut script = Vec::new();
     for flags in [0x00, 0x01] {

@@ -1,12 +1,11 @@
 //! Checks of the `traceparent` header. They include cases from the standard's test suite
 //! (w3c/trace-context, `test/test.py`).
 
-use ex07_protocol::{Script, Step, steps::*};
-use judge::{PropertyRunner, Verdict, matches_reference, shrink};
+use ex07_protocol::{Response, Script, Step, steps::*};
+use judge::{Progress, PropertyRunner, Verdict, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::generators::{SPAN, TRACE, any_context, header_with_flags, one_of, scripts_of, span_id, trace_id};
-use crate::judge::progress::require_parsed_header;
 use crate::judge::{CTX_A, matches_if_specified};
 
 /// The length of a header of version 00.
@@ -203,7 +202,7 @@ pub fn traceparent_with_an_invalid_structure_is_rejected(property: &mut Property
     require_parsed_header(property, verdict)
 }
 
-/// R3: the first four fields of versions 01 to fe are parsed. Anything after them must start with a
+/// R17: the first four fields of versions 01 to fe are parsed. Anything after them must start with a
 /// dash.
 pub fn traceparent_of_a_later_version_is_parsed(property: &mut PropertyRunner<Script>) -> Verdict {
     let parsing = header_of_a_later_version().prop_map(parse_traceparent);
@@ -225,4 +224,12 @@ pub fn traceparent_of_a_later_version_is_parsed(property: &mut PropertyRunner<Sc
                 matches_if_specified,
             )
         })
+}
+
+/// Turns a passing `verdict` into a failure if no valid `traceparent` is accepted.
+fn require_parsed_header(property: &mut PropertyRunner<Script>, verdict: Verdict) -> Verdict {
+    let script = [parse_traceparent(header_with_flags(0x01))];
+    let is_parsed = |response: &Response| matches!(response, Response::parse_traceparent(Some(_)));
+    let progress = Progress::new(&script, "valid headers are refused too", is_parsed);
+    property.require_progress(verdict, progress)
 }

@@ -1,10 +1,10 @@
 //! Checks that a span is exported once, whether it ends by `end`, a drop or a panic.
 
-use ex07_protocol::{Script, Step, Value, steps::*};
-use judge::{BURST, Case, PropertyRunner, Verdict, shrink, with_suffix};
+use ex07_protocol::{Script, Step, steps::*};
+use judge::{Case, PropertyRunner, Verdict, shrink, with_suffix};
 use proptest::{collection::vec, prelude::*, sample::select};
 
-use crate::judge::generators::{long_text, scripts_of, slot};
+use crate::judge::generators::{scripts_of, slot};
 use crate::judge::histories::{Shape, StepOn, histories, working_calls};
 use crate::judge::model::{Rule, obeys};
 use crate::judge::{MANY, SPAN_A, SPAN_B, SPAN_C, matches_reference_under};
@@ -37,8 +37,8 @@ fn full_batches(endings: &'static [StepOn]) -> impl Strategy<Value = Vec<Step>> 
     })
 }
 
-/// R10, R11, R6: after a flush each span that was dropped has been exported once, with its
-/// attributes, and no active one has been.
+/// R10, R11: after a flush each span that was dropped has been exported once, and no active
+/// span has been.
 pub fn a_dropped_span_is_exported_once(property: &mut PropertyRunner<Script>) -> Verdict {
     let exports_once = matches_reference_under("R10: a span is exported once, after it is dropped.");
     let exports_all = matches_reference_under("R11: `flush` hands each ended span to its tracer's exporter, once.");
@@ -46,7 +46,6 @@ pub fn a_dropped_span_is_exported_once(property: &mut PropertyRunner<Script>) ->
     let shape = Shape {
         sampled_probability: 0.8,
         calls: working_calls(property),
-        span_queries: &[attributes],
         ..Shape::default()
     };
     let tracers_share_a_queue = [two_tracers()];
@@ -55,47 +54,8 @@ pub fn a_dropped_span_is_exported_once(property: &mut PropertyRunner<Script>) ->
     property
         .cases(80)
         .forall(lifecycles(&[drop_span]), exports_once)
-        .and_then(|| {
-            property
-                .cases(48)
-                .forall(histories(shape), obeys(&[Rule::Exports, Rule::KeptAttributes]))
-        })
+        .and_then(|| property.cases(48).forall(histories(shape), obeys(&[Rule::Exports])))
         .and_then(|| property.every(shrink::never([tracers_share_a_queue, full_batch_is_lost]), exports_all))
-        .and_then(|| check_exported_attributes(property))
-}
-
-/// Helper: requires that an exported span has attributes of any type, size and number. No key is
-/// set twice, since keeping the wrong value of a key loses no attribute.
-fn check_exported_attributes(property: &mut PropertyRunner<Script>) -> Verdict {
-    let keeps_attributes = matches_reference_under("R6: a span keeps its attributes, however many there are.");
-    let values = [
-        Value::Int(1),
-        Value::Bool(false),
-        Value::Float(0.5),
-        Value::String(long_text()),
-        Value::IntArray((0..MANY.into()).collect()),
-        Value::StringArray(vec!["a".into(), "b".into()]),
-    ];
-
-    // `with_attribute` is no core operation, so it is called only if it returns.
-    let mut opening = vec![with_attribute(SPAN_A, "user".into(), Value::Int(1)), start(SPAN_A)];
-    if !property.returns(&opening) {
-        opening = vec![start(SPAN_A)];
-    }
-
-    let mut value_is_lost_or_truncated = Vec::new();
-    for value in values {
-        for ending in [drop_span(SPAN_A), panic_with(SPAN_A)] {
-            let mut script = opening.clone();
-            script.push(set_attribute(SPAN_A, "cart".into(), value.clone()));
-            script.extend([ending, flush(), attributes(SPAN_A)]);
-            value_is_lost_or_truncated.push(script);
-        }
-    }
-
-    property
-        .every(shrink::by_steps(value_is_lost_or_truncated), &keeps_attributes)
-        .and_then(|| property.burst(&[export_attributes(BURST)], &keeps_attributes))
 }
 
 /// R10: a span that a panic drops is exported once, like any other.

@@ -7,7 +7,7 @@ mod rules;
 
 use std::collections::BTreeMap;
 
-use ex07_protocol::{Ids, SamplerKind, Slot, Step, Value};
+use ex07_protocol::{Ids, SamplerKind, Slot, Step};
 pub use rules::{Rule, has_zero_id, obeys};
 
 /// The index of a context in [`Model::contexts`].
@@ -40,20 +40,10 @@ struct HeldContext {
     is_extracted: bool,
 }
 
-/// The values that a script has given to each key of a span.
-type GivenAttributes = BTreeMap<String, Vec<Value>>;
-
-#[derive(Default)]
-struct Builder {
-    parent: Option<ContextId>,
-    lacks_tracer: bool,
-    attributes: GivenAttributes,
-}
-
 /// The statement's demand on the export of a span.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Export {
-    /// The span is active, is not sampled, or has no tracer.
+    /// The span is active, or is not sampled.
     Forbidden,
     /// The span may be exported once: `end` ended it, the exporter failed before the next flush, or
     /// the sampling decision is unknown.
@@ -67,8 +57,6 @@ enum Export {
 struct Span {
     slot: Slot,
     context: ContextId,
-    lacks_tracer: bool,
-    attributes: GivenAttributes,
     /// Whether a drop has ended the span, rather than `end`.
     is_dropped: bool,
     export: Export,
@@ -82,20 +70,19 @@ struct Model {
     context_slots: BTreeMap<Slot, HeldContext>,
     /// The context that was last injected into each carrier.
     carriers: BTreeMap<Slot, ContextId>,
-    builders: BTreeMap<Slot, Builder>,
+    /// The parent of each builder that has a parent.
+    parents: BTreeMap<Slot, ContextId>,
     /// All spans since the tracer was created, in order of their starts.
     spans: Vec<Span>,
     active: BTreeMap<Slot, SpanIndex>,
     /// The tracer's sampler, or `None` for the default sampler.
     sampler: Option<SamplerKind>,
     scripted_sampler_refuses: bool,
-    /// The spans for which the scripted sampler was due to be called since `sampler_calls`.
-    due_sampler_calls: Vec<SpanIndex>,
     exporter_fails: bool,
 }
 
 /// Returns the answer of a sampler that gives the same answer in every state and for every trace.
-pub fn constant_answer(sampler: SamplerKind) -> Option<bool> {
+fn constant_answer(sampler: SamplerKind) -> Option<bool> {
     match sampler {
         SamplerKind::On | SamplerKind::Ratio(1000..) => Some(true),
         SamplerKind::Off | SamplerKind::Ratio(..=0) => Some(false),
@@ -139,33 +126,15 @@ impl Model {
         }
     }
 
-    /// Applies a step that builds, changes or ends a span. Ignores other steps.
+    /// Applies a step that builds, starts or ends a span. Ignores other steps.
     fn apply_to_spans(&mut self, step: &Step) {
         match step {
-            Step::build { span } => *self.builder(*span) = Builder::default(),
-            Step::build_alone { span } => {
-                *self.builder(*span) = Builder {
-                    lacks_tracer: true,
-                    ..Builder::default()
-                }
+            Step::build { span } => {
+                self.parents.remove(span);
             }
-            Step::build_under { span, parent } => {
-                let parent = Some(self.context_in(*parent).id);
-                *self.builder(*span) = Builder {
-                    parent,
-                    ..Builder::default()
-                };
-            }
-            Step::with_parent { span, parent } => self.builder(*span).parent = Some(self.context_in(*parent).id),
-            Step::with_attribute { span, key, value } => {
-                let values = self.builder(*span).attributes.entry(key.clone()).or_default();
-                values.push(value.clone());
-            }
-            Step::set_attribute { span, key, value } => {
-                if let Some(&span) = self.active.get(span) {
-                    let values = self.spans[span].attributes.entry(key.clone()).or_default();
-                    values.push(value.clone());
-                }
+            Step::build_under { span, parent } | Step::with_parent { span, parent } => {
+                let parent = self.context_in(*parent).id;
+                self.parents.insert(*span, parent);
             }
             Step::start { span } => self.start_span(*span),
             Step::drop_span { span } | Step::panic_with { span } => self.drop_span(*span),
@@ -180,10 +149,9 @@ impl Model {
             Step::new_tracer { sampler } => {
                 self.sampler = Some(sampler);
                 self.exporter_fails = false;
-                self.builders.clear();
+                self.parents.clear();
                 self.spans.clear();
                 self.active.clear();
-                self.due_sampler_calls.clear();
             }
             Step::set_decision { decision } => self.scripted_sampler_refuses = !decision,
             Step::exporter_works { works } => {
@@ -233,29 +201,20 @@ impl Model {
         }
     }
 
-    fn builder(&mut self, slot: Slot) -> &mut Builder {
-        self.builders.entry(slot).or_default()
-    }
-
     /// Starts the builder in a slot, after dropping the span that is active there.
     fn start_span(&mut self, slot: Slot) {
         self.drop_span(slot);
 
-        let builder = self.builders.remove(&slot).unwrap_or_default();
-        let origin = builder.parent.map_or(Origin::Root, Origin::ChildOf);
-        let context = self.add_context(origin, self.decision_for(&builder));
+        let parent = self.parents.remove(&slot);
+        let origin = parent.map_or(Origin::Root, Origin::ChildOf);
+        let context = self.add_context(origin, self.decision_for(parent));
 
         let index = self.spans.len();
         self.active.insert(slot, index);
-        if self.sampler == Some(SamplerKind::Scripted) {
-            self.due_sampler_calls.push(index);
-        }
 
         self.spans.push(Span {
             slot,
             context,
-            lacks_tracer: builder.lacks_tracer,
-            attributes: builder.attributes,
             is_dropped: false,
             export: Export::Forbidden,
         });
@@ -263,16 +222,12 @@ impl Model {
 
     /// Returns whether a span that starts now is sampled, or `None` if that is open. A child may
     /// follow its parent or ask the sampler, so its decision is known only if both agree.
-    fn decision_for(&self, builder: &Builder) -> Option<bool> {
-        if builder.lacks_tracer {
-            return None;
-        }
-
+    fn decision_for(&self, parent: Option<ContextId>) -> Option<bool> {
         let answer = match self.sampler.unwrap_or(SamplerKind::On) {
             SamplerKind::Scripted => Some(!self.scripted_sampler_refuses),
             sampler => constant_answer(sampler),
         };
-        match builder.parent {
+        match parent {
             Some(parent) if self.contexts[parent].sampled != answer => None,
             _ => answer,
         }
@@ -287,7 +242,6 @@ impl Model {
 
         span.is_dropped = true;
         span.export = match self.contexts[span.context].sampled {
-            _ if span.lacks_tracer => Export::Forbidden,
             Some(false) => Export::Forbidden,
             Some(true) if !self.exporter_fails => Export::Queued,
             _ => Export::Optional,
@@ -302,7 +256,7 @@ impl Model {
         let span = &mut self.spans[index];
 
         let is_unsampled = self.contexts[span.context].sampled == Some(false);
-        if !is_unsampled && !span.lacks_tracer {
+        if !is_unsampled {
             span.export = Export::Optional;
         }
     }

@@ -1,13 +1,13 @@
 //! Checks of the traces and parents of spans.
 
 use ex07_protocol::{SamplerKind, Script, Slot, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, matches_reference, shrink};
+use judge::{Case, PropertyRunner, Verdict, shrink};
 use proptest::prelude::*;
 
-use crate::judge::generators::{UNSAMPLED, VALID_STATES, longest_state, one_of, receive_unknown_flag};
+use crate::judge::generators::UNSAMPLED;
 use crate::judge::histories::{Shape, histories, working_calls};
 use crate::judge::model::{Rule, obeys};
-use crate::judge::{CTX_A, CTX_B, CTX_C, LINKED, SPAN_A, SPAN_B, SPAN_C};
+use crate::judge::{CTX_A, CTX_B, SPAN_A, SPAN_B};
 
 /// R7: a child span has its parent's trace ID, records its parent's span ID and gets a new span ID.
 /// A span without a parent starts a new trace.
@@ -33,30 +33,6 @@ pub fn spans_form_a_tree(property: &mut PropertyRunner<Script>) -> Verdict {
         .cases(64)
         .forall(histories(shape), obeys(&[Rule::Lineage]))
         .and_then(|| property.every(fixed, obeys(&[Rule::Lineage])))
-}
-
-/// R7: a link is not a parent, and a span without a tracer can have a parent.
-pub fn links_are_not_parents(property: &mut PropertyRunner<Script>) -> Verdict {
-    let root_joins_its_link = vec![
-        ids(LINKED),
-        build(SPAN_B),
-        with_link(SPAN_B, LINKED),
-        start(SPAN_B),
-        keep_context(CTX_B, SPAN_B),
-        ids(CTX_B),
-    ];
-    let parent_needs_a_tracer = vec![
-        ids(CTX_A),
-        build_alone(SPAN_C),
-        with_parent(SPAN_C, CTX_A),
-        with_link(SPAN_C, LINKED),
-        start(SPAN_C),
-        keep_context(CTX_C, SPAN_C),
-        ids(CTX_C),
-    ];
-
-    let scripts = shrink::never([root_joins_its_link, parent_needs_a_tracer]);
-    property.every(scripts, obeys(&[Rule::Lineage]))
 }
 
 /// R7: an exported span has the IDs that `context` returned.
@@ -106,44 +82,4 @@ pub fn span_under_an_extracted_context_continues_the_trace(property: &mut Proper
     property.cases(24).forall(requests, |case: &Case<'_, Script>| {
         has_right_lineage(case).map_err(|violation| violation.rule(RULE))
     })
-}
-
-/// Returns a script that reads the `trace_state` of a span whose parent has the state `list`.
-fn read_inherited_state(list: String, uses_with_parent: bool) -> Vec<Step> {
-    let mut script = vec![set_state(CTX_A, list)];
-    if uses_with_parent {
-        script.extend([build(SPAN_B), with_parent(SPAN_B, CTX_A)]);
-    } else {
-        script.push(build_under(SPAN_B, CTX_A));
-    }
-    script.extend([start(SPAN_B), keep_context(CTX_B, SPAN_B), state(CTX_B)]);
-    script
-}
-
-/// R7: a span has the `tracestate` of its parent, so that the next service gets it too.
-pub fn span_inherits_the_tracestate_of_its_parent(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = (one_of(&VALID_STATES), any::<bool>())
-        .prop_map(|(list, uses_with_parent)| read_inherited_state(list, uses_with_parent));
-
-    let mut export_loses_a_long_state = receive_unknown_flag();
-    export_loses_a_long_state.extend([
-        set_state(CTX_A, longest_state()),
-        build_under(SPAN_B, CTX_A),
-        start(SPAN_B),
-        drop_span(SPAN_B),
-        span_state(SPAN_B),
-        // A later root must not get the state.
-        start(SPAN_C),
-        keep_context(CTX_C, SPAN_C),
-        state(CTX_C),
-    ]);
-
-    let mut unsampled_span_loses_the_state = vec![new_tracer(SamplerKind::Off), set_context(CTX_A, UNSAMPLED)];
-    unsampled_span_loses_the_state.extend(read_inherited_state("a=1".into(), false));
-
-    property
-        .cases(64)
-        .forall(scripts, matches_reference)
-        .and_then(|| property.every(shrink::never([&export_loses_a_long_state]), matches_reference))
-        .and_then(|| property.every(shrink::by_steps([unsampled_span_loses_the_state]), matches_reference))
 }

@@ -31,7 +31,7 @@
 //! - All spans of a trace share its ID, and all except the root have a parent.
 //! - A span ends once and is exported at most once. When [`Tracer::flush`] returns, the exporter
 //!   has received all sampled spans that ended before the call.
-//! - Incoming headers are fully validated before use.
+//! - An incoming `traceparent` is fully validated before use.
 //!
 //! # Complexity
 //!
@@ -56,7 +56,7 @@
 //!
 //! let tracer = Tracer::new("shop", Arc::new(AlwaysOnSampler), Arc::new(StdoutExporter));
 //! let mut order = tracer.span("order").with_kind(SpanKind::Server).start();
-//! order.set_attribute("items", 3_i64);
+//! order.set_attribute("items", AttributeValue::Int(3));
 //!
 //! // The shop sends this header, and the payment service parses it to continue the trace.
 //! let header = order.context().to_traceparent();
@@ -85,7 +85,6 @@ mod random;
 mod sampling;
 mod span;
 mod tracer;
-mod tracestate;
 
 pub use active::ActiveSpan;
 pub use baggage::Baggage;

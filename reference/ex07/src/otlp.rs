@@ -157,7 +157,7 @@ mod tests {
         };
         let builder = SpanBuilder::new("a \"b\"\n")
             .with_kind(SpanKind::Client)
-            .with_attribute("n", 7_i64);
+            .with_attribute("n", AttributeValue::Int(7));
         let mut active = builder.with_parent(&parent).with_link(parent.clone()).start();
         active.add_event("e");
         active.set_error("no");

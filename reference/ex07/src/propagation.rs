@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::{TraceContext, tracestate};
+use crate::TraceContext;
 
 /// Key-value storage for a context, such as HTTP headers. The implementation decides whether keys
 /// are case-sensitive.
@@ -41,8 +41,7 @@ impl Propagator for W3CTraceContextPropagator {
     fn extract(&self, carrier: &dyn Carrier) -> Option<TraceContext> {
         let header = carrier.get(TRACEPARENT)?.trim_matches([' ', '\t']);
         let context = TraceContext::from_traceparent(header)?;
-        // Treat a malformed `tracestate` as absent.
-        let trace_state = carrier.get(TRACESTATE).and_then(tracestate::normalized);
+        let trace_state = carrier.get(TRACESTATE).map(str::to_owned);
         Some(TraceContext {
             trace_state: trace_state.unwrap_or_default(),
             ..context

@@ -119,39 +119,3 @@ impl From<&str> for AttributeValue {
         Self::String(text.to_owned())
     }
 }
-
-impl From<String> for AttributeValue {
-    fn from(text: String) -> Self {
-        Self::String(text)
-    }
-}
-
-impl From<i64> for AttributeValue {
-    fn from(number: i64) -> Self {
-        Self::Int(number)
-    }
-}
-
-impl From<f64> for AttributeValue {
-    fn from(number: f64) -> Self {
-        Self::Float(number)
-    }
-}
-
-impl From<bool> for AttributeValue {
-    fn from(flag: bool) -> Self {
-        Self::Bool(flag)
-    }
-}
-
-impl From<Vec<String>> for AttributeValue {
-    fn from(texts: Vec<String>) -> Self {
-        Self::StringArray(texts)
-    }
-}
-
-impl From<Vec<i64>> for AttributeValue {
-    fn from(numbers: Vec<i64>) -> Self {
-        Self::IntArray(numbers)
-    }
-}

@@ -166,42 +166,6 @@ impl From<&str> for AttributeValue {
     }
 }
 
-impl From<String> for AttributeValue {
-    fn from(text: String) -> Self {
-        todo!("{text}")
-    }
-}
-
-impl From<i64> for AttributeValue {
-    fn from(number: i64) -> Self {
-        todo!("{number}")
-    }
-}
-
-impl From<f64> for AttributeValue {
-    fn from(number: f64) -> Self {
-        todo!("{number}")
-    }
-}
-
-impl From<bool> for AttributeValue {
-    fn from(flag: bool) -> Self {
-        todo!("{flag}")
-    }
-}
-
-impl From<Vec<String>> for AttributeValue {
-    fn from(texts: Vec<String>) -> Self {
-        todo!("{texts:?}")
-    }
-}
-
-impl From<Vec<i64>> for AttributeValue {
-    fn from(numbers: Vec<i64>) -> Self {
-        todo!("{numbers:?}")
-    }
-}
-
 /// The outcome of the operation.
 #[derive(Debug, Clone)]
 pub enum SpanStatus {
@@ -372,7 +336,7 @@ impl Sampler for AlwaysOffSampler {
     }
 }
 
-/// Samples a fraction of the traces, each as a whole (R9).
+/// Samples a fraction of the traces (R9).
 pub struct RatioSampler {
     // Your choice.
 }
@@ -463,28 +427,6 @@ impl Propagator for W3CTraceContextPropagator {
     }
 }
 
-/// Combines several propagators (R5).
-pub struct CompositePropagator {
-    // Your choice.
-}
-
-impl CompositePropagator {
-    /// Combines these propagators, in order of preference.
-    pub fn new(propagators: Vec<Arc<dyn Propagator>>) -> Self {
-        todo!("{}", propagators.len())
-    }
-}
-
-impl Propagator for CompositePropagator {
-    fn inject(&self, context: &TraceContext, carrier: &mut dyn Carrier) {
-        todo!("{context:?} {:?}", carrier.keys())
-    }
-
-    fn extract(&self, carrier: &dyn Carrier) -> Option<TraceContext> {
-        todo!("{:?}", carrier.keys())
-    }
-}
-
 /// Data that the application propagates for its own use (R13).
 #[derive(Debug, Clone, Default)]
 pub struct Baggage {
@@ -548,5 +490,29 @@ impl Tracer {
     /// Exports the pending spans (R11).
     pub fn flush(&self) {
         todo!()
+    }
+}
+
+// Optional extensions. You may leave them unwritten, or delete them.
+
+/// Combines several propagators (R15).
+pub struct CompositePropagator {
+    // Your choice.
+}
+
+impl CompositePropagator {
+    /// Combines these propagators, in order of preference.
+    pub fn new(propagators: Vec<Arc<dyn Propagator>>) -> Self {
+        todo!("{}", propagators.len())
+    }
+}
+
+impl Propagator for CompositePropagator {
+    fn inject(&self, context: &TraceContext, carrier: &mut dyn Carrier) {
+        todo!("{context:?} {:?}", carrier.keys())
+    }
+
+    fn extract(&self, carrier: &dyn Carrier) -> Option<TraceContext> {
+        todo!("{:?}", carrier.keys())
     }
 }

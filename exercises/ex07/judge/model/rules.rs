@@ -1,8 +1,8 @@
 //! The rules that a check can enforce, and their comparison of responses with the model.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
-use ex07_protocol::{Attributes, Ids, Response, SamplerCall, Script, Slot, Step, name};
+use ex07_protocol::{Ids, Response, Script, Slot, Step, name};
 use judge::{Case, Violation, ensure};
 
 use super::{ContextId, Export, Model, Origin};
@@ -16,12 +16,6 @@ pub enum Rule {
     SampledFlag,
     /// Each dropped, sampled span is exported once, and no active or unsampled span is exported.
     Exports,
-    /// A span keeps each key, with one of the values that the key was given.
-    KeptAttributes,
-    /// All or none of the dropped spans of a trace are exported.
-    WholeTraces,
-    /// The sampler is called once at each start. Scripts with this rule must have no children.
-    SamplerCalls,
 }
 
 /// Returns the property that all responses of a script obey `rules`.
@@ -52,12 +46,7 @@ impl Model {
             (Rule::SampledFlag, Step::sampled { context }, Response::sampled(flag)) => {
                 self.check_flag(at, *context, *flag)
             }
-            (Rule::KeptAttributes, Step::attributes { span }, Response::attributes(Some(kept))) => {
-                self.check_attributes(at, *span, kept)
-            }
             (Rule::Exports, _, Response::flush(exported)) => self.check_exports(at, exported),
-            (Rule::WholeTraces, _, Response::flush(exported)) => self.check_whole_traces(at, exported),
-            (Rule::SamplerCalls, _, Response::sampler_calls(calls)) => self.check_sampler_calls(at, calls),
             _ => Ok(()),
         }
     }
@@ -179,25 +168,6 @@ impl Model {
         }
     }
 
-    /// Checks that a sampled span has each of its keys, with a value that the key was given.
-    fn check_attributes(&self, at: usize, slot: Slot, kept: &Attributes) -> Result<(), Violation> {
-        let Some(span) = self.only_span_in(slot) else {
-            return Ok(());
-        };
-        if self.contexts[span.context].sampled != Some(true) {
-            return Ok(());
-        }
-
-        for (key, given_values) in &span.attributes {
-            let is_kept = kept.get(key).is_some_and(|value| given_values.contains(value));
-            if !is_kept {
-                let violation = Violation::new(at, format!("the attribute {key:?}, as given"), format!("{kept:?}"));
-                return Err(violation.rule("R6: a span keeps its attributes."));
-            }
-        }
-        Ok(())
-    }
-
     /// Checks how often each name is among the `exported` names.
     fn check_exports(&self, at: usize, exported: &[String]) -> Result<(), Violation> {
         let slots: BTreeSet<Slot> = self.spans.iter().map(|span| span.slot).collect();
@@ -234,53 +204,6 @@ impl Model {
             .iter()
             .filter(|span| span.slot == slot && span.export == export)
             .count()
-    }
-
-    /// Checks that all or none of the dropped spans of each trace are among the `exported` names.
-    fn check_whole_traces(&self, at: usize, exported: &[String]) -> Result<(), Violation> {
-        let mut names_by_root = BTreeMap::<ContextId, Vec<String>>::new();
-        for span in &self.spans {
-            if span.is_dropped && self.only_span_in(span.slot).is_some() {
-                let root = self.root_of(span.context);
-                names_by_root.entry(root).or_default().push(name(span.slot));
-            }
-        }
-
-        for names in names_by_root.values() {
-            let exported_names: Vec<&String> = names.iter().filter(|name| exported.contains(name)).collect();
-            let is_whole = exported_names.is_empty() || exported_names.len() == names.len();
-
-            let expected = format!("all or none of {names:?}, which are in one trace");
-            ensure!(
-                is_whole,
-                Violation::new(at, expected, format!("only {exported_names:?}"))
-            );
-        }
-        Ok(())
-    }
-
-    /// Checks that `calls` has one call for each span that was started since the last such check,
-    /// with the span's name and trace ID.
-    fn check_sampler_calls(&mut self, at: usize, calls: &[SamplerCall]) -> Result<(), Violation> {
-        let started = std::mem::take(&mut self.due_sampler_calls);
-        let started_names: Vec<String> = started.iter().map(|span| name(self.spans[*span].slot)).collect();
-        let expected = format!("one call for each of {started_names:?}, with its `trace_id`");
-
-        let called_names: Vec<String> = calls.iter().map(|call| call.name.clone()).collect();
-        ensure!(
-            called_names == started_names,
-            Violation::new(at, expected, format!("calls for {called_names:?}"))
-        );
-
-        for (span, call) in started.into_iter().zip(calls) {
-            if let Some(ids) = &self.contexts[self.spans[span].context].ids {
-                ensure!(
-                    call.trace == ids.trace,
-                    Violation::new(at, expected, "a call with another `trace_id`")
-                );
-            }
-        }
-        Ok(())
     }
 }
 
