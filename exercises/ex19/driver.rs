@@ -1,6 +1,5 @@
 //! Executes protocol steps on the API of the exercise.
 
-mod bursts;
 mod contents;
 mod exporters;
 mod headers;
@@ -8,16 +7,15 @@ mod ids;
 mod layers;
 mod ledger;
 mod meters;
-mod no_imports;
 mod providers;
-mod setup;
 mod spans;
 mod threads;
 
-use ex19::{Span, TraceId, info_span};
+// The macro of the course text needs the items of its crate in scope.
+use ex19::*;
 use ex19_protocol::{
-    Attributes, Contents, Context, ExportCall, Exported, ExportedCopy, Exporter, Headers, IdPair, Inherited, LayerCall,
-    Lineage, Origin, ServiceNames, Slot, Status, Telemetry, Thread, Times,
+    Attributes, Context, Exported, Exporter, Headers, IdPair, Inherited, LayerCall, Lineage, Origin, Slot, Status,
+    Telemetry, Times,
 };
 use ledger::{Ledger, Snapshot};
 use runner::schedule::{Raced, Schedule};
@@ -30,8 +28,7 @@ pub struct Driver {
     threads: threads::Threads,
     providers: providers::Providers,
     ledger: Ledger,
-    logs: Vec<Arc<layers::Log<LayerCall>>>,
-    old_logs: Vec<Arc<layers::Log<LayerCall>>>,
+    logs: Vec<Arc<layers::Log>>,
     meters: meters::Meters,
 }
 
@@ -161,10 +158,6 @@ impl Telemetry for Driver {
         self.read(slot, contents::status)
     }
 
-    fn has_duration(&mut self, slot: Slot) -> Option<bool> {
-        self.read(slot, |span| span.duration().is_some())
-    }
-
     fn lineage(&mut self, slot: Slot) -> Option<Lineage> {
         self.ledger.lineage(slot)
     }
@@ -181,29 +174,12 @@ impl Telemetry for Driver {
         contents::times()
     }
 
-    fn open_without_imports(&mut self) -> Vec<Lineage> {
-        let mut ledger = Ledger::default();
-        let mut lineages = Vec::new();
-        for (number, span) in (0..).zip(&no_imports::parent_and_child()) {
-            let thread = Thread::Main;
-            let slot = Slot { thread, number };
-            ledger.record_creation(slot, Snapshot::of(span));
-            lineages.extend(ledger.lineage(slot));
-        }
-        lineages
-    }
-
-    fn count_nested(&mut self, depth: u16) -> usize {
-        self.threads.run(Thread::First, move |_| bursts::count_nested(depth))
-    }
-
     fn root(&mut self, spans: u8, orphan: Option<u8>) -> Option<u8> {
         contents::root(spans, orphan)
     }
 
-    fn install(&mut self, layers: u8) {
-        let logs = layers::install(layers);
-        self.old_logs = std::mem::replace(&mut self.logs, logs);
+    fn install(&mut self) {
+        self.logs = layers::install();
     }
 
     fn layer_calls(&mut self, layer: u8) -> Vec<LayerCall> {
@@ -211,20 +187,8 @@ impl Telemetry for Driver {
         log.map(|log| log.read()).unwrap_or_default()
     }
 
-    fn old_layer_calls(&mut self) -> Vec<LayerCall> {
-        self.old_logs.first().map(|log| log.read()).unwrap_or_default()
-    }
-
-    fn layer_sees_child(&mut self) -> bool {
-        layers::layer_sees_child()
-    }
-
     fn provide(&mut self, provider: u8, exporters: Vec<Exporter>) {
         self.providers.provide(provider, &exporters);
-    }
-
-    fn repair(&mut self, provider: u8) {
-        self.providers.repair(provider, &self.ledger);
     }
 
     fn exported(&mut self, provider: u8) -> Vec<Vec<Exported>> {
@@ -235,50 +199,6 @@ impl Telemetry for Driver {
         self.threads.drop_spans();
         self.ledger.record_drop_of_all_spans();
         self.providers.shut_down(provider, &self.ledger)
-    }
-
-    fn race_exports(&mut self, first: ExportCall, second: ExportCall, schedule: Schedule) -> Raced<Vec<String>> {
-        self.providers.race(first, second, schedule)
-    }
-
-    fn exported_contents(&mut self, contents: Contents) -> Vec<ExportedCopy<Contents>> {
-        exporters::exported_contents(contents)
-    }
-
-    fn exported_attributes(&mut self, user: String, others: u16) -> Vec<ExportedCopy<Attributes>> {
-        exporters::exported_attributes(&user, others)
-    }
-
-    fn exported_burst(&mut self, spans: u32) -> usize {
-        bursts::exported_burst(spans)
-    }
-
-    fn exported_overlapping(&mut self, spans: u16, flags: u8) -> usize {
-        bursts::exported_overlapping(spans, flags)
-    }
-
-    fn exported_beside_failure(&mut self, spans: u16) -> [usize; 2] {
-        bursts::exported_beside_failure(spans)
-    }
-
-    fn exported_from_threads(&mut self, threads: u8, spans: u8) -> Vec<String> {
-        bursts::exported_from_threads(threads, spans)
-    }
-
-    fn flush_during_export(&mut self) -> bool {
-        bursts::flush_during_export()
-    }
-
-    fn otlp(&mut self, spans: u16) -> bool {
-        setup::otlp_accepts(spans)
-    }
-
-    fn jaeger(&mut self, spans: u16) -> bool {
-        setup::jaeger_accepts(spans)
-    }
-
-    fn service_names(&mut self, service: String) -> ServiceNames {
-        self.threads.run(Thread::First, move |_| setup::service_names(&service))
     }
 
     fn new_context(&mut self, trace: String, span: String) -> Context {
@@ -313,10 +233,6 @@ impl Telemetry for Driver {
         self.meters.record(meter, &histogram, value);
     }
 
-    fn record_nan(&mut self, meter: u8, histogram: String) {
-        self.meters.record(meter, &histogram, f64::NAN);
-    }
-
     fn record_many(&mut self, count: u16) {
         for value in (1..=count).rev() {
             self.meters.record(0, "a", value.into());
@@ -333,18 +249,6 @@ impl Telemetry for Driver {
 
     fn drop_handles(&mut self) {
         self.meters.drop_handles();
-    }
-
-    fn count_counters(&mut self, count: u16) -> usize {
-        self.meters.count_counters(count)
-    }
-
-    fn count_histograms(&mut self, count: u16) -> usize {
-        self.meters.count_histograms(count)
-    }
-
-    fn count_recorded(&mut self, count: u32) -> usize {
-        self.meters.count_recorded(count)
     }
 
     fn race_additions(&mut self, first: i64, second: i64, schedule: Schedule) -> Raced<()> {

@@ -7,9 +7,8 @@ use runner::schedule::{Raced, Schedule};
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
-/// The attribute keys of scripts, besides the keys that start with `key-`. A submission may add
-/// other keys.
-pub const KEYS: [&str; 6] = ["http.method", "http.url", "user", "User", "user.id", " usér "];
+/// The attribute keys of scripts. A submission may add other keys.
+pub const KEYS: [&str; 4] = ["http.method", "http.url", "user", "user.id"];
 
 /// The trace ID of a caller in another service.
 pub const CALLER_TRACE: &str = "0af7651916cd43dd8448eb211c80319c";
@@ -18,8 +17,6 @@ pub const CALLER_SPAN: &str = "b7ad6b7169203331";
 
 /// The flags of the caller that has no `trace_state`.
 pub const FLAGS_WITHOUT_STATE: u8 = 3;
-/// The flags of the caller whose `trace_state` has the most members that the standard allows.
-pub const FLAGS_WITH_LONGEST_STATE: u8 = 255;
 
 /// The start of the name of each span that no tracer has started.
 pub const WITHOUT_TRACER: &str = "work-";
@@ -119,19 +116,6 @@ pub struct Times {
     pub end: bool,
     /// `duration` is `None` before the end, and then the time between start and end.
     pub duration: bool,
-    /// A second `end` changes no time.
-    pub once: bool,
-}
-
-/// The contents of a span.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Contents {
-    /// The attributes.
-    pub attributes: Attributes,
-    /// The names of the events.
-    pub events: Vec<String>,
-    /// The status.
-    pub status: Status,
 }
 
 /// The position of a span in its trace. Spans are given by their labels: `s0` for the first span
@@ -177,10 +161,8 @@ pub enum LayerCall {
 pub enum Exporter {
     /// Accepts every batch at once.
     Working,
-    /// Returns an error for every batch, until the step `repair`.
+    /// Returns an error for every batch.
     Failing,
-    /// Accepts every batch, but takes long for the first batch on a thread of the submission.
-    Slow,
 }
 
 /// A span that an exporter received.
@@ -192,62 +174,6 @@ pub struct Exported {
     pub same_ids: bool,
     /// Whether the attributes are those that the original span had at its end.
     pub same_attributes: bool,
-}
-
-/// A span that an exporter received, with some of its contents.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct ExportedCopy<T> {
-    /// Whether the other fields that the step compares are those of the original span.
-    pub is_same_span: bool,
-    /// The contents.
-    pub contents: T,
-}
-
-/// Calls on provider 0 that may overlap with other calls.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub enum ExportCall {
-    /// Starts and ends a span with this number in its name.
-    Finish(u8),
-    /// Calls `force_flush`.
-    Flush,
-    /// Does both, in this order.
-    FinishAndFlush(u8),
-}
-
-impl ExportCall {
-    /// Returns the name of the span that the call starts and ends, if there is such a span.
-    pub fn span_name(self) -> Option<String> {
-        match self {
-            Self::Finish(number) | Self::FinishAndFlush(number) => Some(format!("s{number}")),
-            Self::Flush => None,
-        }
-    }
-
-    /// Returns whether the call includes `force_flush`.
-    pub fn flushes(self) -> bool {
-        !matches!(self, Self::Finish(_))
-    }
-}
-
-impl fmt::Display for ExportCall {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match *self {
-            Self::Finish(number) => write!(f, "provider0.tracer(\"t\").start(\"s{number}\").end()"),
-            Self::Flush => write!(f, "provider0.force_flush()"),
-            Self::FinishAndFlush(number) => write!(f, "{{ {}; {} }}", Self::Finish(number), Self::Flush),
-        }
-    }
-}
-
-/// The attribute `service.name` of three spans of one provider.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct ServiceNames {
-    /// The attribute of a root span.
-    pub root: Option<String>,
-    /// The attribute of a child of a remote caller.
-    pub remote_child: Option<String>,
-    /// The attribute of a child of the current span.
-    pub local_child: Option<String>,
 }
 
 /// A span context. Of its flags, only the sampled flag is compared.
@@ -274,14 +200,8 @@ pub struct Headers {
 
 /// Returns the `trace_state` of the remote caller with these flags, so that callers differ.
 pub fn caller_state(flags: u8) -> String {
-    const MAX_MEMBERS: usize = 32;
-
     match flags {
         FLAGS_WITHOUT_STATE => String::new(),
-        FLAGS_WITH_LONGEST_STATE => {
-            let members = (0..MAX_MEMBERS).map(|number| format!("vendor{number}=Value{number:012}"));
-            Vec::from_iter(members).join(",")
-        }
         _ => format!("vendor={flags}"),
     }
 }
@@ -353,7 +273,7 @@ runner::protocol! {
         fn leave(slot: Slot) => { slot.on_its_thread(&format!("drop(guard_{slot});")) };
         /// Drops the guard of a slot during a panic, which is then caught.
         fn unwind(slot: Slot) => { slot.on_its_thread(&format!("catch_unwind(|| {{ let _guard = guard_{slot}; panic!() }});")) };
-        /// Ends a span, unless its slot has a guard.
+        /// Ends a span, unless the span has ended or its slot has a guard.
         fn end(slot: Slot) => { slot.on_its_thread(&format!("{slot}.end();")) };
 
         /// Sets an attribute of a span that has not ended.
@@ -368,8 +288,6 @@ runner::protocol! {
         fn events(slot: Slot) -> Option<Vec<String>> => "{slot}.events";
         /// Returns the status of a span.
         fn status_of(slot: Slot) -> Option<Status> => "{slot}.status";
-        /// Returns whether a span has a duration.
-        fn has_duration(slot: Slot) -> Option<bool> => "{slot}.duration().is_some()";
         /// Returns the trace and the parent with which a span was created.
         fn lineage(slot: Slot) -> Option<Lineage> => "({slot}.trace_id, {slot}.parent_id) // the spans that these IDs come from";
         /// Returns the context of a span.
@@ -378,66 +296,25 @@ runner::protocol! {
         /// Creates a span with `Span::new`, and returns the fields that keep the arguments.
         fn origin_of_new_span(name: String, trace: String, parent: Option<String>) -> Origin =>
             "Span::new({name:?}, TraceId({trace:?}.into()), {parent:?}.map(SpanId))";
-        /// Creates a span, adds events, and ends the span twice. Returns which times are right.
+        /// Creates a span, adds events, and ends the span. Returns which times are right.
         fn times() -> Times => "span.start_time, event.timestamp, span.end_time, span.duration() // true where the time is right";
-        /// Calls both forms of `info_span!` where nothing of the crate is imported.
-        fn open_without_imports() -> Vec<Lineage> => "let s0 = ex19::info_span!(\"s0\"); ex19::info_span!(\"s1\", s0); // without any `use`";
-        /// Nests spans, then leaves them one by one. Returns how many were current again just
-        /// before they were left.
-        fn count_nested(depth: u16) -> usize => "/* enter {depth} nested spans; then, from the innermost: */ info_span!(\"child\"); drop(guard); // how many children have the right parent";
         /// Builds a trace in which only the span number `orphan` has no parent. Returns the number
         /// of the trace's root.
         fn root(spans: u8, orphan: Option<u8>) -> Option<u8> => "trace.root_span() // {spans} spans, without a parent: number {orphan:?}";
 
-        /// Installs a subscriber with this number of layers.
-        fn install(layers: u8) => "TracingSubscriber::new()/* {layers} times .with_layer(layer) */.init();";
-        /// Returns the calls that a layer of the current subscriber received.
+        /// Starts to record the calls of two layers, which are installed once in each process.
+        fn install() => "TracingSubscriber::new().with_layer(layer0).with_layer(layer1).init();";
+        /// Returns the calls that a layer received.
         fn layer_calls(layer: u8) -> Vec<LayerCall> => "layer{layer}.calls()";
-        /// Returns the calls that the first layer of the previous subscriber received.
-        fn old_layer_calls() -> Vec<LayerCall> => "old_layer.calls()";
-        /// Returns whether both callbacks receive a child span as its creator sees it.
-        fn layer_sees_child() -> bool => "let mut child = info_span!(\"child\", parent); /* set contents */ child.end(); // the layer saw the same IDs and contents";
 
         /// Creates a provider with these exporters, unless the provider exists.
         fn provide(provider: u8, exporters: Vec<Exporter>) => "let provider{provider} = TracerProvider::builder()/* exporters: {exporters:?} */.build();";
-        /// Makes the failing exporters of a provider work. Their lists omit all earlier spans.
-        fn repair(provider: u8) => "repair_failing_exporters(&provider{provider}); // from now on they work, and list the spans that start later";
         /// Flushes a provider. Returns, for each exporter, the sorted spans of tracers that the
         /// exporter has received.
         fn exported(provider: u8) -> Vec<Vec<Exported>> => "provider{provider}.force_flush(); spans_of_each_exporter()";
         /// Like `exported`, but drops all spans and then the provider, and does not flush. The
         /// lists omit the spans that were dropped without `end`.
         fn exported_after_drop(provider: u8) -> Vec<Vec<Exported>> => "drop(all_spans); drop(provider{provider}); spans_of_each_exporter()";
-        /// Makes calls on two threads. A thread that flushes returns the names that the first
-        /// exporter then has.
-        fn race_exports(first: ExportCall, second: ExportCall, schedule: Schedule) -> Raced<Vec<String>> => "race(|| {first}, || {second}) // the exporter's spans after each flush";
-
-        /// Exports a span with these contents. Compares the name, IDs and times of each copy.
-        fn exported_contents(contents: Contents) -> Vec<ExportedCopy<Contents>> => "span.end(); /* with {contents:?} */ provider.force_flush(); exporter.spans()";
-        /// Exports a span with attributes. Compares the name and IDs of each copy.
-        fn exported_attributes(user: String, others: u16) -> Vec<ExportedCopy<Attributes>> => "span.set_attribute(\"user\", {user:?}); /* and {others} others */ span.end(); provider.force_flush(); exporter.spans()";
-        /// Ends many spans while an exporter on another thread lags. Returns how many spans the
-        /// exporter has after a flush.
-        fn exported_burst(spans: u32) -> usize => "tracer.start(\"n\").end(); /* {spans} spans, while the exporter lags */ provider.force_flush(); exporter.spans().len()";
-        /// Starts spans under a caller with these flags, and only then ends them. Returns how many
-        /// spans the exporter has after a flush.
-        fn exported_overlapping(spans: u16, flags: u8) -> usize => "tracer.start_with_context(\"n\", &caller /* trace_flags: {flags} */); /* {spans} spans, then end them all */ provider.force_flush(); exporter.spans().len()";
-        /// Ends spans and drops a provider whose second exporter fails. Returns how many spans the
-        /// first and the third exporter have.
-        fn exported_beside_failure(spans: u16) -> [usize; 2] => "/* exporters: [Working, Failing, Working] */ tracer.start(\"n\").end(); /* {spans} spans */ drop(provider); [exporter0.spans().len(), exporter2.spans().len()]";
-        /// Ends spans on several threads, some of which also flush. Returns the exported names.
-        fn exported_from_threads(threads: u8, spans: u8) -> Vec<String> => "tracer.start(\"thread-number\").end(); /* {spans} on each of {threads} threads, some of which also flush */ provider.force_flush(); exporter.names()";
-        /// Flushes while another thread's flush is exporting a span. Returns whether the span has
-        /// then arrived.
-        fn flush_during_export() -> bool => "span.end(); /* another thread flushes, and export takes its time */ provider.force_flush(); exporter.names().contains(&span.name)";
-
-        /// Returns whether `OtlpExporter` accepts a batch of this size.
-        fn otlp(spans: u16) -> bool => "OtlpExporter::new(\"http://localhost:4317\").export(/* {spans} spans */).is_ok()";
-        /// Returns whether `JaegerExporter` accepts a batch of this size.
-        fn jaeger(spans: u16) -> bool => "JaegerExporter::new(\"localhost:6831\").export(/* {spans} spans */).is_ok()";
-        /// Calls `setup_tracing`, and returns the service that the provider's spans name.
-        fn service_names(service: String) -> ServiceNames =>
-            "setup_tracing({service:?}, \"http://localhost:4317\").tracer(\"part\").start(\"any\").attributes.get(\"service.name\") // as a root, under a context, under a current span";
 
         /// Creates a context.
         fn new_context(trace: String, span: String) -> Context => "SpanContext::new(TraceId({trace:?}.into()), SpanId({span:?}.into()))";
@@ -458,8 +335,6 @@ runner::protocol! {
         fn count(meter: u8, counter: String) -> i64 => "meter{meter}.counter({counter:?}).get().await";
         /// Records a value.
         fn record(meter: u8, histogram: String, value: f64) => "meter{meter}.histogram({histogram:?}).record({value:?}).await;";
-        /// Records `NaN`.
-        fn record_nan(meter: u8, histogram: String) => "meter{meter}.histogram({histogram:?}).record(f64::NAN).await;";
         /// Records the values from `count` down to 1.
         fn record_many(count: u16) => "for n in (1..={count}).rev() {{ meter0.histogram(\"a\").record(n as f64).await; }}";
         /// Returns the values of a histogram, the smallest first.
@@ -468,13 +343,6 @@ runner::protocol! {
         fn percentile(meter: u8, histogram: String, percent: f64) -> Option<f64> => "meter{meter}.histogram({histogram:?}).percentile({percent:?}).await";
         /// Drops all handles to instruments.
         fn drop_handles() => "drop(all_counter_and_histogram_handles);";
-
-        /// Adds 1 to many counters, and returns how many of them are then 1.
-        fn count_counters(count: u16) -> usize => "for n in 0..{count} {{ meter0.counter(&format!(\"c{{n}}\")).add(1).await; }} // how many of these counters are 1";
-        /// Records a value in many histograms, and returns how many of them then have one value.
-        fn count_histograms(count: u16) -> usize => "for n in 0..{count} {{ meter0.histogram(&format!(\"h{{n}}\")).record(1.0).await; }} // how many of these histograms have one value";
-        /// Records many rising values, and returns how many values the histogram has.
-        fn count_recorded(count: u32) -> usize => "let h = meter0.histogram(\"a\"); for n in 0..{count} {{ h.record(n as f64).await; }} h.values().await.len()";
 
         /// Adds to one counter on two threads.
         fn race_additions(first: i64, second: i64, schedule: Schedule) -> Raced<()> => "race(|| meter0.counter(\"a\").add({first}), || meter0.counter(\"a\").add({second}));";

@@ -1,25 +1,19 @@
-//! The workload of the budget: a histogram that receives many values.
+//! The workload of the budget: a trace with many spans.
 
-use ex19::Meter;
+use ex19::{Span, TraceId};
 use runner::Work;
-use runner::aio::{Flavor, Runtime};
-use std::sync::atomic::{AtomicUsize, Ordering};
 
-runner::workloads! { record }
+runner::workloads! { spans }
 
-/// Records `size` values in a new histogram and returns the number that it holds.
-fn record(size: usize) -> Work {
-    // Meters with the same name may share their instruments.
-    static METERS: AtomicUsize = AtomicUsize::new(0);
-    let runtime = Runtime::new(Flavor::CurrentThread);
+/// Creates a root with `size` children, and returns the number of spans that have a parent.
+fn spans(size: usize) -> Work {
     runner::work(move || {
-        runtime.block_on(async {
-            let meter = Meter::new(&format!("workload{}", METERS.fetch_add(1, Ordering::Relaxed)));
-            let histogram = meter.histogram("latency");
-            for n in 0..size {
-                histogram.record(n as f64).await;
-            }
-            histogram.values().await.len() as u64
-        })
+        let root = Span::new("request", TraceId::generate(), None);
+
+        let mut children = Vec::new();
+        for _ in 0..size {
+            children.push(Span::new("call", root.trace_id.clone(), Some(root.span_id.clone())));
+        }
+        children.iter().filter(|span| span.parent_id.is_some()).count() as u64
     })
 }

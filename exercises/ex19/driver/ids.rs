@@ -11,13 +11,10 @@ const MAX_THREADS: u8 = 8;
 fn generate_on_threads(threads: u8, count: u16, generate: fn() -> String) -> Vec<String> {
     let generate_all = move || Vec::from_iter((0..count).map(|_| generate()));
 
-    let mut workers = Vec::new();
-    for _ in 0..threads.clamp(1, MAX_THREADS) {
-        workers.push(thread::spawn(generate_all));
-    }
-
+    // The threads take turns, so that the result does not depend on the load.
     let mut ids = Vec::new();
-    for worker in workers {
+    for _ in 0..threads.clamp(1, MAX_THREADS) {
+        let worker = thread::spawn(generate_all);
         ids.extend(worker.join().expect("generating an identifier panicked"));
     }
     ids

@@ -61,11 +61,6 @@ pub struct Ledger {
 }
 
 impl Ledger {
-    /// Returns the number of spans so far.
-    pub(super) fn span_count(&self) -> usize {
-        self.entries.len()
-    }
-
     pub(super) fn record_creation(&mut self, slot: Slot, snapshot: Snapshot) {
         let state = State::Running;
         self.entries.push(Entry { slot, snapshot, state });
@@ -127,9 +122,9 @@ impl Ledger {
 
     /// Compares the `copies` that an exporter received with their originals, and sorts the results.
     ///
-    /// Omits the spans whose export the statement leaves open: spans that no tracer started, spans
-    /// that were dropped without `end`, and the first `skipped` spans of the script.
-    pub(super) fn describe_exports(&self, copies: &[Snapshot], skipped: usize) -> Vec<Exported> {
+    /// Omits the spans whose export the statement leaves open: spans that no tracer started, and
+    /// spans that were dropped without `end`.
+    pub(super) fn describe_exports(&self, copies: &[Snapshot]) -> Vec<Exported> {
         let mut index_by_id = HashMap::new();
         for (index, entry) in self.entries.iter().enumerate() {
             index_by_id.insert(entry.snapshot.span_id.clone(), index);
@@ -140,9 +135,8 @@ impl Ledger {
             let index = index_by_id.get(&copy.span_id).copied();
             let original = index.map(|index| &self.entries[index]);
 
-            let is_skipped = index.is_some_and(|index| index < skipped);
             let was_dropped = original.is_some_and(|entry| entry.state == State::DroppedWithoutEnd);
-            if is_skipped || was_dropped || copy.name.starts_with(WITHOUT_TRACER) {
+            if was_dropped || copy.name.starts_with(WITHOUT_TRACER) {
                 continue;
             }
             exports.push(copy.compare_with(original.map(|entry| &entry.snapshot)));

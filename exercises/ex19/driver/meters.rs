@@ -82,51 +82,6 @@ impl Meters {
         values
     }
 
-    /// Records `count` values in one histogram, and returns how many values the histogram has.
-    pub(super) fn count_recorded(&mut self, count: u32) -> usize {
-        let histogram = self.histogram(0, "a");
-        self.runtime().block_on(async {
-            for value in 0..count {
-                histogram.record(value.into()).await;
-            }
-            histogram.values().await.len()
-        })
-    }
-
-    /// Adds 1 to `count` counters, and returns how many of the counters are then 1.
-    pub(super) fn count_counters(&mut self, count: u16) -> usize {
-        let (runtime, meter) = self.runtime_and_meter();
-        runtime.block_on(async {
-            for number in 0..count {
-                meter.counter(&format!("c{number}")).add(1).await;
-            }
-
-            let mut kept = 0;
-            for number in 0..count {
-                let sum = meter.counter(&format!("c{number}")).get().await;
-                kept += usize::from(sum == 1);
-            }
-            kept
-        })
-    }
-
-    /// Records a value in `count` histograms, and returns how many of them then have one value.
-    pub(super) fn count_histograms(&mut self, count: u16) -> usize {
-        let (runtime, meter) = self.runtime_and_meter();
-        runtime.block_on(async {
-            for number in 0..count {
-                meter.histogram(&format!("h{number}")).record(1.0).await;
-            }
-
-            let mut kept = 0;
-            for number in 0..count {
-                let values = meter.histogram(&format!("h{number}")).values().await;
-                kept += usize::from(values.len() == 1);
-            }
-            kept
-        })
-    }
-
     pub(super) fn percentile(&mut self, meter: u8, name: &str, percent: f64) -> Option<f64> {
         let histogram = self.histogram(meter, name);
         self.runtime().block_on(async { histogram.percentile(percent).await })

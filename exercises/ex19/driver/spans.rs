@@ -77,13 +77,13 @@ impl Spans {
         Some(guard)
     }
 
-    /// Ends the span in `slot`, unless the slot has a guard. Returns the span as it was just before
-    /// its end.
+    /// Ends the span in `slot`, unless the span has ended or the slot has a guard. Returns the span
+    /// as it was just before its end.
     pub(super) fn end(&mut self, slot: Slot) -> Option<Snapshot> {
         if self.entered.contains(&slot) {
             return None;
         }
-        let held = self.by_slot.get_mut(&slot)?;
+        let held = self.by_slot.get_mut(&slot).filter(|held| !held.has_ended)?;
 
         let snapshot = Snapshot::of(&held.span);
         held.span.end();

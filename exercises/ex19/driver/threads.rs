@@ -3,25 +3,9 @@
 use super::spans::Spans;
 use ex19_protocol::Thread;
 use std::any::Any;
-use std::cell::Cell;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::sync::mpsc::{Receiver, Sender, channel};
 use std::thread::{self, JoinHandle};
-
-thread_local! {
-    /// Whether this thread belongs to the driver, rather than to the submission.
-    static IS_DRIVER_THREAD: Cell<bool> = const { Cell::new(false) };
-}
-
-/// Returns whether the current thread belongs to the driver.
-pub(super) fn is_driver_thread() -> bool {
-    IS_DRIVER_THREAD.get()
-}
-
-/// Marks the current thread as a thread of the driver.
-pub(super) fn mark_driver_thread() {
-    IS_DRIVER_THREAD.set(true);
-}
 
 /// The result of a job. Its type is erased, so that all jobs share the code of [`Worker`].
 type Output = Box<dyn Any + Send>;
@@ -82,7 +66,6 @@ impl Worker {
         let (outcome_sender, outcomes) = channel();
 
         let thread = thread::spawn(move || {
-            mark_driver_thread();
             let mut spans = Spans::default();
             while let Ok(Some(job)) = job_queue.recv() {
                 let outcome = catch_unwind(AssertUnwindSafe(|| job(&mut spans)));

@@ -1,8 +1,8 @@
 //! Checks that spans inherit the sampling decision and `tracestate`.
 
-use crate::judge::generators::{first_slot, flags, main_slot, slots_on, span_id, trace_id};
-use crate::judge::histories::{history, with_queries};
-use ex19_protocol::{Response, Script, Slot, Step, Thread, steps::*};
+use crate::judge::generators::{first_slot, flags, main_slot, span_id, trace_id};
+use crate::judge::histories::{creation_without_a_current_span, history, with_queries};
+use ex19_protocol::{Response, Script, Slot, Step, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference};
 use proptest::{collection::vec, prelude::*};
 
@@ -12,22 +12,12 @@ const CHILD: Slot = first_slot(1);
 /// The slot of a local root span, which other children of the remote caller may replace.
 const OTHER_PARENT: Slot = first_slot(2);
 
-/// R10: a new context is sampled and has an empty `trace_state`, and so has that of a root span.
+/// R6: a new context is sampled and has an empty `trace_state`, and so has that of a root span.
 pub fn new_contexts_are_sampled(property: &mut PropertyRunner<Script>) -> Verdict {
     let root = main_slot(0);
     let ids = (trace_id(), span_id());
     let scripts = ids.prop_map(move |(trace, span)| vec![new_context(trace, span), open(root), inherited(root)]);
     property.cases(16).forall(scripts, matches_reference)
-}
-
-/// R10: a span of `start_with_context` passes on the flags and the `trace_state` of that context.
-pub fn span_inherits_flags_and_trace_state_from_its_context(property: &mut PropertyRunner<Script>) -> Verdict {
-    let creation = prop_oneof![
-        2 => (slots_on(Thread::Main), flags()).prop_map(|(slot, flags)| receive(0, slot, flags)),
-        1 => slots_on(Thread::Main).prop_map(|slot| start(0, slot)),
-    ];
-    let scripts = vec(creation, 1..5).prop_map(with_contexts);
-    property.cases(32).forall(scripts, matches_reference)
 }
 
 /// Returns `script` with a query for the context of each new span. At the end, the context of each
@@ -76,24 +66,25 @@ fn span_trees() -> impl Strategy<Value = Vec<Step>> {
     })
 }
 
-/// R10: a child span inherits its parent's flags and `trace_state`.
+/// R15: a span inherits its local or remote parent's flags and `trace_state`.
 pub fn child_span_inherits_flags_and_trace_state(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.cases(48).forall(span_trees(), matches_reference)
+    property.cases(80).forall(span_trees(), matches_reference)
 }
 
-/// R10: `from_span` returns the span's own IDs and the sampling decision of its trace.
+/// R6: `from_span` returns the span's own IDs and keeps a sampled trace sampled.
 pub fn from_span_returns_its_ids_and_sampling_decision(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.cases(64).forall(span_trees(), has_own_ids_and_right_decision)
+    let scripts = vec(creation_without_a_current_span(), 1..9).prop_map(with_contexts);
+    property.cases(64).forall(scripts, has_own_ids_and_right_decision)
 }
 
-/// Checks that each context has the IDs of its span, and the sampling decision of the reference.
+/// Checks that each context has the IDs of its span, and is sampled if its trace is.
 fn has_own_ids_and_right_decision(case: &Case<'_, Script>) -> Result<(), Violation> {
     for ((at, _, actual), expected) in case.steps().zip(case.expected()) {
         let (Response::inherited(Some(actual)), Response::inherited(Some(expected))) = (actual, expected) else {
             continue;
         };
 
-        let is_right = actual.has_own_ids && actual.sampled == expected.sampled;
+        let is_right = actual.has_own_ids && (actual.sampled || !expected.sampled);
         let expected = format!("the span's own IDs, and sampled: {}", expected.sampled);
         ensure!(is_right, Violation::new(at, expected, format!("{actual:?}")));
     }

@@ -1,6 +1,5 @@
 //! Arguments of steps: slots, IDs, flags and texts.
 
-use crate::judge::PAST_1024;
 use ex19_protocol::{Slot, Status, Thread};
 use proptest::{prelude::*, sample::select};
 
@@ -58,9 +57,4 @@ pub fn status() -> impl Strategy<Value = Status> {
         Just(Status::Ok),
         "[a-z]{0,3}".prop_map(Status::Error)
     ]
-}
-
-/// Returns a long text with padding, upper case and multi-byte characters.
-pub fn long_text() -> String {
-    " Aé\n".repeat(PAST_1024.into())
 }

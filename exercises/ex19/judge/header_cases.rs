@@ -2,7 +2,7 @@
 //! tests (w3c/trace-context, `test/test.py`).
 
 use crate::judge::generators::{one_of, span_id, trace_id};
-use ex19_protocol::{CALLER_SPAN, CALLER_TRACE, Context, FLAGS_WITH_LONGEST_STATE, Step, caller_state, steps::*};
+use ex19_protocol::{CALLER_SPAN, CALLER_TRACE, Context, Step, steps::*};
 use proptest::prelude::*;
 
 /// The length of a `traceparent` of version 00, in bytes.
@@ -10,8 +10,7 @@ pub const LENGTH: usize = 55;
 
 /// `tracestate` lists that are valid in both levels of the standard, and that need no
 /// normalization.
-pub const STATES: [&str; 7] = [
-    "foobar=1,foo= 2,fo=3",
+pub const STATES: [&str; 6] = [
     "foo=1",
     "foo=1,bar=2",
     "rojo=00f067aa0ba902b7,congo=t61rcWkgMzE",
@@ -43,12 +42,11 @@ const BAD_SPAN_IDS: [&str; 9] = [
     "éééééééé",
     "",
 ];
-const BAD_FLAGS: [&str; 9] = [".0", "0.", "001", "1", "", "+1", "0g", "0A", "é"];
 
 /// The four fields of a `traceparent`.
 #[derive(Debug, Clone)]
 pub struct Fields {
-    pub version: String,
+    version: String,
     trace: String,
     span: String,
     flags: String,
@@ -79,17 +77,16 @@ pub fn valid_header() -> impl Strategy<Value = String> {
     valid_fields().prop_map(Fields::into_header)
 }
 
-/// Generates a `traceparent` of one of the `versions`, in which one field is then made invalid.
-pub fn header_with_a_bad_field(versions: &[&str]) -> impl Strategy<Value = String> + use<> {
+/// Generates a `traceparent` with an invalid version or an invalid ID.
+pub fn header_with_a_bad_field() -> impl Strategy<Value = String> {
     let position_and_value = prop_oneof![
         (Just(0_usize), one_of(&BAD_VERSIONS)),
         (Just(1), one_of(&BAD_TRACE_IDS)),
         (Just(2), one_of(&BAD_SPAN_IDS)),
-        (Just(3), one_of(&BAD_FLAGS)),
     ];
 
-    (valid_fields(), one_of(versions), position_and_value).prop_map(|(fields, version, (position, bad_value))| {
-        let mut list = Fields { version, ..fields }.into_list();
+    (valid_fields(), position_and_value).prop_map(|(fields, (position, bad_value))| {
+        let mut list = fields.into_list();
         list[position] = bad_value;
         list.join("-")
     })
@@ -124,13 +121,6 @@ pub fn examples_with_a_zero_id(version: &str) -> [String; 2] {
 /// Returns the reads of an unsampled and a sampled `traceparent` of version 00.
 pub fn usual_reads() -> Vec<Step> {
     read_each(["00", "01"].map(|flags| format!("00-{CALLER_TRACE}-{CALLER_SPAN}-{flags}")))
-}
-
-/// Returns the `tracestate` lists with the most members, and with the longest key and value, that
-/// the standard allows.
-pub fn long_states() -> [String; 2] {
-    let longest_member = format!("{}={}", "k".repeat(256), "v".repeat(256));
-    [caller_state(FLAGS_WITH_LONGEST_STATE), longest_member]
 }
 
 /// Returns a script that extracts each of the `traceparents`, without a `tracestate`.

@@ -3,21 +3,20 @@
 
 use crate::judge::generators::FLAGS;
 use crate::judge::header_cases::{
-    LENGTH, contexts, example, examples_with_a_zero_id, header_with_a_bad_field, long_states, read_each, usual_reads,
-    valid_header,
+    LENGTH, contexts, example, examples_with_a_zero_id, header_with_a_bad_field, read_each, usual_reads, valid_header,
 };
 use crate::judge::naming;
 use ex19_protocol::{Context, Response, Script, Step, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
 use proptest::prelude::*;
 
-const INJECT_RULE: &str = "R11: `inject` writes the IDs and the sampling decision, and `extract` reads them back.";
-const EXTRACT_RULE: &str = "R12: `extract` reads a valid `traceparent`, and refuses an all-zero ID.";
+const INJECT_RULE: &str = "R7: `inject` writes the IDs and the sampling decision, and `extract` reads them back.";
+const EXTRACT_RULE: &str = "R8: `extract` reads a valid `traceparent`, and refuses an all-zero ID.";
 
-/// R12, R11: `inject` writes a valid `traceparent`. `extract` reads such a header, and never
+/// R8, R7: `inject` writes a valid `traceparent`. `extract` reads such a header, and never
 /// panics, returns an all-zero ID, or misreads the IDs or the sampled flag.
 pub fn headers_never_corrupt_a_context(property: &mut PropertyRunner<Script>) -> Verdict {
-    let header = prop_oneof![valid_header(), header_with_a_bad_field(&["00"])];
+    let header = prop_oneof![valid_header(), header_with_a_bad_field()];
     let generated = (contexts(), header).prop_map(|(context, header)| {
         vec![
             inject(context.clone()),
@@ -62,10 +61,9 @@ fn damaged_headers(version: &str) -> Vec<Step> {
     read_each(headers)
 }
 
-/// Returns reads without a `traceparent`, or with a long or malformed `tracestate`.
+/// Returns reads without a `traceparent`, or with a malformed `tracestate`.
 fn unusual_carriers() -> Vec<Step> {
-    let mut states = Vec::from(["a=1", "", "a", "=", "a=1,,b", "é=é"].map(str::to_owned));
-    states.extend(long_states());
+    let states = ["a=1", "", "a", "=", "a=1,,b", "é=é"].map(str::to_owned);
 
     let mut script = vec![extract(None, None)];
     for state in states {

@@ -2,7 +2,7 @@
 
 use ex19_protocol::{Step, steps::*};
 
-pub const HISTOGRAM_RULE: &str = "R14: a histogram keeps all values recorded under its name.";
+pub const HISTOGRAM_RULE: &str = "R10: a histogram keeps all values recorded under its name.";
 
 /// Records in the histogram that fixed scripts and races use.
 pub fn record_in_a(value: f64) -> Step {

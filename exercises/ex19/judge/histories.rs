@@ -2,7 +2,7 @@
 //!
 //! An *action* is a few steps that belong together, such as leaving a span and then ending it.
 
-use crate::judge::generators::{SLOTS, flags, one_of, slots_on};
+use crate::judge::generators::{SAMPLED, flags, one_of, slots_on};
 use ex19_protocol::{KEYS, Slot, Step, Thread, steps::*};
 use proptest::{collection::vec, prelude::*, sample::select};
 use std::ops::Range;
@@ -38,16 +38,6 @@ pub fn with_queries(script: Vec<Step>, query: fn(Slot) -> Step) -> Vec<Step> {
 /// Returns the steps that end the span in `slot`, whether or not the slot has a guard.
 pub fn leave_and_end(slot: Slot) -> Vec<Step> {
     vec![leave(slot), end(slot)]
-}
-
-/// Returns the steps that make the span in `slot` the only entered span of its thread.
-pub fn switch_to(slot: Slot) -> Vec<Step> {
-    let mut steps = Vec::new();
-    for number in 0..SLOTS {
-        steps.push(leave(Slot { number, ..slot }));
-    }
-    steps.push(enter(slot));
-    steps
 }
 
 /// An action in a history whose guards are dropped in reverse order of their creation.
@@ -104,6 +94,17 @@ fn any_creation(thread: Thread) -> impl Strategy<Value = Step> {
     ]
 }
 
+/// Generates a step that creates a root, or a child of a given, sampled parent.
+pub fn creation_without_a_current_span() -> impl Strategy<Value = Step> {
+    let slots = || slots_on(Thread::Main);
+    prop_oneof![
+        slots().prop_map(open),
+        slots().prop_map(|slot| start(0, slot)),
+        (slots(), slots()).prop_map(|(slot, parent)| open_under(slot, parent)),
+        slots().prop_map(|slot| receive(0, slot, SAMPLED)),
+    ]
+}
+
 /// Generates any action on the spans and guards of `thread`. Guards are dropped in any order.
 pub fn any_action(thread: Thread) -> impl Strategy<Value = Vec<Step>> {
     let slots = || slots_on(thread);
@@ -117,7 +118,7 @@ pub fn any_action(thread: Thread) -> impl Strategy<Value = Vec<Step>> {
 }
 
 /// Generates an action on the sampled spans of `thread`, which come from two providers. Some spans
-/// end twice, and some never.
+/// never end.
 ///
 /// No span gets an explicit parent, because the driver passes a copy of the parent, and the export
 /// of a copy is unspecified.

@@ -93,47 +93,20 @@ fn has_valid_format(sample: &Sample<'_>) -> Result<(), Violation> {
     Ok(())
 }
 
-/// R1: IDs are uniformly random and do not repeat, even across threads.
+/// R16: IDs have at least 32 random bits.
 pub fn ids_are_drawn_at_random(property: &mut PropertyRunner<Script>) -> Verdict {
-    check_samples(property, is_uniformly_random)
+    check_samples(property, has_random_bits)
 }
 
-/// Checks that all bits vary, that the halves of a trace ID are independent, and that no ID
-/// repeats.
-fn is_uniformly_random(sample: &Sample<'_>) -> Result<(), Violation> {
-    let all_bits = sample.digits * BITS_PER_DIGIT;
-    if sample.random_bits().is_some_and(|bits| bits < all_bits) {
-        let expected = "each bit is 1 in about half of the IDs";
-        let actual = "a bit has the same value in over 75 % of them";
-        return Err(Violation::new(sample.at, expected, actual));
-    }
-
-    if sample.digits == TRACE_DIGITS && sample.numbers().into_iter().any(has_similar_halves) {
-        let actual = "the two halves of a trace ID are equal or nearly so";
-        return Err(Violation::new(sample.at, "128 independent bits", actual));
-    }
-
-    sample.check_distinct()
-}
-
-/// Returns whether the two halves of a trace ID are as close as two readings of a counter.
-fn has_similar_halves(id: u128) -> bool {
-    const MIN_DISTANCE: u64 = 256;
-
-    let high = (id >> 64) as u64;
-    let low = id as u64;
-    high.abs_diff(low) < MIN_DISTANCE
-}
-
-/// R1: IDs do not repeat, even across threads, and have enough random bits that two services do not
-/// draw the same ones.
+/// R1: IDs do not repeat, even across threads.
 pub fn ids_do_not_collide(property: &mut PropertyRunner<Script>) -> Verdict {
     let race = vec![race_ids(Schedule::default())];
-    check_samples(property, is_unlikely_to_collide).and_then(|| property.races(vec![race], threads_get_distinct_ids))
+    check_samples(property, |sample| sample.check_distinct())
+        .and_then(|| property.races(vec![race], threads_get_distinct_ids))
 }
 
-/// Checks that enough bits vary, and that no ID repeats.
-fn is_unlikely_to_collide(sample: &Sample<'_>) -> Result<(), Violation> {
+/// Checks that enough bits vary.
+fn has_random_bits(sample: &Sample<'_>) -> Result<(), Violation> {
     const MIN_RANDOM_BITS: usize = 32;
 
     if sample.random_bits().is_some_and(|bits| bits < MIN_RANDOM_BITS) {
@@ -141,7 +114,7 @@ fn is_unlikely_to_collide(sample: &Sample<'_>) -> Result<(), Violation> {
         let actual = "fewer do, as with a counter or a clock";
         return Err(Violation::new(sample.at, expected, actual));
     }
-    sample.check_distinct()
+    Ok(())
 }
 
 fn threads_get_distinct_ids(case: &Case<'_, Script>) -> Result<(), Violation> {

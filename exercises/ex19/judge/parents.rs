@@ -1,10 +1,10 @@
 //! Checks of the trace and the parent that a new span gets.
 
+use crate::judge::compare;
 use crate::judge::generators::{SAMPLED, UNSAMPLED, first_slot, flags, slots_on};
-use crate::judge::histories::{any_action, history, nested, with_queries};
-use crate::judge::{PAST_2048, compare, compare_unshrunk, keeps_all, naming, tolerate_second_end};
-use ex19_protocol::{Response, Script, Slot, Step, Thread, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
+use crate::judge::histories::{any_action, creation_without_a_current_span, history, nested, with_queries};
+use ex19_protocol::{Script, Slot, Step, Thread, steps::*};
+use judge::{PropertyRunner, Verdict, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
 
 const S0: Slot = first_slot(0);
@@ -19,11 +19,8 @@ fn with_lineages(script: Vec<Step>) -> Vec<Step> {
     with_queries(script, lineage)
 }
 
-/// R4, R3: `info_span!` makes a child of the current span, or a root span if there is none.
+/// R12: `info_span!` makes a child of the current span, or a root span if there is none.
 pub fn info_span_is_a_child_of_the_current_span(property: &mut PropertyRunner<Script>) -> Verdict {
-    const RULE: &str = "R3: the parent is the last entered span whose guard is still alive.";
-    let has_right_parents = naming(RULE, matches_reference);
-
     let generated = nested(slots_on(Thread::First).prop_map(open)).prop_map(with_lineages);
     let end_or_panic_changes_the_current_span = with_lineages(vec![
         open(S0),
@@ -42,27 +39,11 @@ pub fn info_span_is_a_child_of_the_current_span(property: &mut PropertyRunner<Sc
 
     property
         .cases(64)
-        .forall(generated, &has_right_parents)
-        .and_then(|| property.every(short, &has_right_parents))
-        .and_then(|| property.every(shrink::never([depth_overflows_a_byte()]), &has_right_parents))
-        .and_then(|| property.burst(&[count_nested(PAST_2048)], naming(RULE, keeps_all(PAST_2048.into()))))
+        .forall(generated, matches_reference)
+        .and_then(|| property.every(short, matches_reference))
 }
 
-/// Returns a script that nests 256 spans, and creates a span after leaving each of them.
-fn depth_overflows_a_byte() -> Vec<Step> {
-    let slots = (0..256).map(first_slot);
-
-    let mut script = Vec::new();
-    for slot in slots.clone() {
-        script.extend([open(slot), enter(slot)]);
-    }
-    for slot in slots.rev() {
-        script.extend([leave(slot), open(slot)]);
-    }
-    with_lineages(script)
-}
-
-/// R3: dropping a guard removes only its own span from the entered spans of its own thread, in any
+/// R12: dropping a guard removes only its own span from the entered spans of its own thread, in any
 /// order.
 pub fn guards_may_be_dropped_in_any_order(property: &mut PropertyRunner<Script>) -> Verdict {
     let reordered_guards = history(replace_guard(), 6..14).prop_map(with_lineages);
@@ -70,14 +51,11 @@ pub fn guards_may_be_dropped_in_any_order(property: &mut PropertyRunner<Script>)
     let on_either_thread = prop_oneof![any_action(Thread::First), any_action(Thread::Second)];
     let on_two_threads = history(on_either_thread, 12..36).prop_map(with_lineages);
 
-    let verdict = property.cases(40).forall(reordered_guards, matches_reference);
-    let verdict = verdict.and_then(|| {
-        tolerate_second_end(property, |property| {
-            let verdict = property.cases(48).forall(on_one_thread, matches_reference);
-            verdict.and_then(|| property.cases(24).forall(on_two_threads, matches_reference))
-        })
-    });
-    verdict.and_then(|| compare_unshrunk(property, stack_that_never_empties_fills_up()))
+    property
+        .cases(40)
+        .forall(reordered_guards, matches_reference)
+        .and_then(|| property.cases(48).forall(on_one_thread, matches_reference))
+        .and_then(|| property.cases(24).forall(on_two_threads, matches_reference))
 }
 
 /// Generates an action that drops the guard of a slot, and may enter a new span in that slot. The
@@ -90,55 +68,56 @@ fn replace_guard() -> impl Strategy<Value = Vec<Step>> {
     ]
 }
 
-/// Returns a long script of overlapping guards, in which some span is always entered.
-fn stack_that_never_empties_fills_up() -> Vec<Step> {
-    const ROUNDS: usize = 150;
+/// R3, R5: outside any entered span, `info_span!(name)` and `start` each begin a new trace. Only a
+/// span that is given a parent continues a trace.
+pub fn spans_form_a_tree(property: &mut PropertyRunner<Script>) -> Verdict {
+    let scripts = vec(creation_without_a_current_span(), 1..12).prop_map(with_lineages);
 
-    let mut script = vec![open(S1), enter(S1)];
-    for _ in 0..ROUNDS {
-        script.extend([open(S0), enter(S0), leave(S1)]);
-        script.extend([open(S1), enter(S1), open(PROBE), leave(S0)]);
-    }
-    with_lineages(script)
-}
-
-/// R3: a span entered on one thread is not current on another.
-pub fn each_thread_has_its_own_current_span(property: &mut PropertyRunner<Script>) -> Verdict {
     let elsewhere = Slot {
         thread: Thread::Second,
         number: 0,
     };
-    let current_span_is_global = vec![open(S0), enter(S0), open(elsewhere), lineage(elsewhere)];
-    property.every(shrink::by_steps([current_span_is_global]), has_no_parent)
+    let current_span_is_global = vec![open(S0), enter(S0), open(elsewhere)];
+    let left_span_stays_current = vec![
+        open(S0),
+        open(S1),
+        enter(S0),
+        enter(S1),
+        leave(S1),
+        leave(S0),
+        open(S2),
+        start(0, S3),
+    ];
+    let with_guards = [current_span_is_global, left_span_stays_current].map(with_lineages);
+
+    property
+        .cases(64)
+        .forall(scripts, matches_reference)
+        .and_then(|| property.every_unless_panic(with_guards, matches_reference))
 }
 
-/// Checks that each span whose lineage the script asks for is a root.
-fn has_no_parent(case: &Case<'_, Script>) -> Result<(), Violation> {
-    for (at, _, response) in case.steps() {
-        if let Response::lineage(Some(lineage)) = response {
-            let violation = Violation::new(at, "no parent", format!("{lineage:?}"));
-            ensure!(lineage.parent.is_none(), violation);
-        }
+/// Returns the steps that open two root spans and enter the first. `enter` is no core operation, so
+/// it is called only if it returns.
+fn two_roots(property: &mut PropertyRunner<Script>) -> Vec<Step> {
+    let mut steps = vec![open(S0), open(S1)];
+    if property.returns(&[open(S0), enter(S0), leave(S0)]) {
+        steps.push(enter(S0));
     }
-    Ok(())
+    steps
 }
 
-/// Generates scripts that open two root spans, enter one of them, and then create spans with
-/// `creation`.
-fn beside_a_current_span(creation: impl Strategy<Value = Step>) -> impl Strategy<Value = Vec<Step>> {
-    let current = prop_oneof![Just(S0), Just(S1)];
-    (current, vec(creation, 1..6)).prop_map(|(current, creations)| {
-        let roots = vec![open(S0), open(S1), enter(current)];
-        with_lineages([roots, creations].concat())
-    })
+/// Generates scripts that take the steps `roots`, and then create spans with `creation`.
+fn beside(roots: Vec<Step>, creation: impl Strategy<Value = Step>) -> impl Strategy<Value = Vec<Step>> {
+    vec(creation, 1..6).prop_map(move |creations| with_lineages([roots.clone(), creations].concat()))
 }
 
-/// R4: `info_span!` with an explicit parent creates a child of that parent, whatever the current
+/// R3: `info_span!` with an explicit parent creates a child of that parent, whatever the current
 /// span is.
 pub fn explicit_parent_overrides_the_current_span(property: &mut PropertyRunner<Script>) -> Verdict {
     let child = prop_oneof![Just(S2), Just(S3)];
     let parent = (0..4_u16).prop_map(first_slot);
     let creation = (child, parent).prop_map(|(child, parent)| open_under(child, parent));
+    let scripts = beside(two_roots(property), creation);
 
     let ended_parent_is_ignored = with_lineages(vec![
         open(S0),
@@ -152,16 +131,11 @@ pub fn explicit_parent_overrides_the_current_span(property: &mut PropertyRunner<
 
     property
         .cases(48)
-        .forall(beside_a_current_span(creation), matches_reference)
-        .and_then(|| compare(property, ended_parent_is_ignored))
+        .forall(scripts, matches_reference)
+        .and_then(|| property.every_unless_panic([ended_parent_is_ignored], matches_reference))
 }
 
-/// R4, R15: `info_span!` works where nothing else of the crate is imported.
-pub fn info_span_needs_no_other_import(property: &mut PropertyRunner<Script>) -> Verdict {
-    compare(property, vec![open_without_imports()])
-}
-
-/// R7: `start` creates a child of the current span, however that was created, or a root span if
+/// R12: `start` creates a child of the current span, however that was created, or a root span if
 /// there is none.
 pub fn tracer_starts_a_child_of_the_current_span(property: &mut PropertyRunner<Script>) -> Verdict {
     let creation = prop_oneof![
@@ -187,11 +161,12 @@ pub fn tracer_starts_a_child_of_the_current_span(property: &mut PropertyRunner<S
         .and_then(|| compare(property, unsampled_current_span_is_ignored))
 }
 
-/// R7: `start_with_context` creates a child of the span in the context, whatever the current span
+/// R5: `start_with_context` creates a child of the span in the context, whatever the current span
 /// is.
 pub fn start_with_context_overrides_the_current_span(property: &mut PropertyRunner<Script>) -> Verdict {
     let child = prop_oneof![Just(S2), Just(S3)];
     let creation = (child, flags()).prop_map(|(child, flags)| receive(0, child, flags));
+    let scripts = beside(two_roots(property), creation);
 
     let current_span_of_the_same_trace_wins = with_lineages(vec![
         receive(0, S0, SAMPLED),
@@ -203,6 +178,6 @@ pub fn start_with_context_overrides_the_current_span(property: &mut PropertyRunn
 
     property
         .cases(24)
-        .forall(beside_a_current_span(creation), matches_reference)
-        .and_then(|| compare(property, current_span_of_the_same_trace_wins))
+        .forall(scripts, matches_reference)
+        .and_then(|| property.every_unless_panic([current_span_of_the_same_trace_wins], matches_reference))
 }

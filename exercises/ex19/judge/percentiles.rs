@@ -1,9 +1,9 @@
 //! Checks of `percentile`, which may follow any usual definition. All scripts use one histogram.
 
 use crate::judge::histogram_steps::{HISTOGRAM_RULE, percentile_of_a, record_in_a, values_of_a};
-use crate::judge::{PAST_2048, ends_with, naming};
+use crate::judge::{ends_with, naming};
 use ex19_protocol::{Response, Script, Step, steps::*};
-use judge::{Case, Progress, PropertyRunner, Verdict, Violation, ensure, shrink, with_suffix};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure, with_suffix};
 use proptest::{collection::vec, prelude::*};
 use runner::schedule::Schedule;
 use std::ops::RangeInclusive;
@@ -11,40 +11,26 @@ use std::ops::RangeInclusive;
 /// The rounding error that interpolation may have, relative to the largest magnitude of a value.
 const RELATIVE_SLACK: f64 = 1e-10;
 
-/// R14: `percentile` removes no value, not even one that another thread records meanwhile.
+/// R10: `percentile` removes no value, not even one that another thread records meanwhile.
 pub fn percentile_loses_no_value(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = vec![record_many(2), race_percentile(3.0, Schedule::default()), values_of_a()];
     let has_all_values = ends_with(Response::values(vec![1.0, 2.0, 3.0]));
     property.races(vec![script], naming(HISTOGRAM_RULE, has_all_values))
 }
 
-/// R14: `percentile` is `None` without values, the minimum at 0, the maximum at 100, and otherwise
+/// R10: `percentile` is `None` without values, the minimum at 0, the maximum at 100, and otherwise
 /// near the rank.
 pub fn percentile_returns_a_value_near_its_rank(property: &mut PropertyRunner<Script>) -> Verdict {
     let percent = prop_oneof![1 => Just(0), 1 => Just(100), 4 => 1..100_u8];
     let step = prop_oneof![
-        4 => (-50..50_i32).prop_map(|quarters| record_in_a(f64::from(quarters) / 4.0)),
+        4 => (0..100_i32).prop_map(|quarters| record_in_a(f64::from(quarters) / 4.0)),
         1 => percent.prop_map(|percent| percentile_of_a(percent.into())),
     ];
 
     let queries = [0.0, 0.5, 1.0, 50.0, 99.5, 100.0].map(percentile_of_a);
-    let record_and_query = |values: [f64; 3]| [&values.map(record_in_a)[..], &queries].concat();
-
-    let large_histogram_is_approximated = [&queries[..], &[record_many(PAST_2048)], &queries].concat();
-    let tiny_values_count_as_equal = record_and_query([2e-9, 3e-9, 1e-9]);
-    let values_are_sorted_as_f32 = record_and_query([16_777_217.0, 16_777_216.0, 16_777_219.0]);
-    let values_are_sorted_as_integers = record_and_query([-1e30, -3e30, -2e30]);
-    let imprecise_sorting = [
-        tiny_values_count_as_equal,
-        values_are_sorted_as_f32,
-        values_are_sorted_as_integers,
-    ];
-
     property
         .cases(40)
         .forall(with_suffix(vec(step, 0..40), &queries), is_near_its_rank)
-        .and_then(|| property.every(shrink::never([large_histogram_is_approximated]), is_near_its_rank))
-        .and_then(|| property.every(imprecise_sorting, is_near_its_rank))
 }
 
 /// Checks each percentile against the values that were recorded before it.
@@ -54,7 +40,6 @@ fn is_near_its_rank(case: &Case<'_, Script>) -> Result<(), Violation> {
     for (at, step, response) in case.steps() {
         match (step, response) {
             (Step::record { value, .. }, _) => recorded.push(*value),
-            (Step::record_many { count }, _) => recorded.extend((1..=*count).map(f64::from)),
             (Step::percentile { percent, .. }, Response::percentile(actual)) => {
                 recorded.sort_by(f64::total_cmp);
                 check_percentile(at, &recorded, *percent, *actual)?;
@@ -98,46 +83,4 @@ fn usual_results(sorted: &[f64], percent: f64) -> RangeInclusive<f64> {
             value_at(lowest_rank)..=value_at(highest_rank)
         }
     }
-}
-
-/// R14: recording `NaN` causes no panic.
-pub fn recording_nan_does_not_panic(property: &mut PropertyRunner<Script>) -> Verdict {
-    let step = prop_oneof![
-        2 => (-3..9_i32).prop_map(|value| record_in_a(value.into())),
-        1 => Just(record_nan(0, "a".into())),
-        1 => (0..=100_u8).prop_map(|percent| percentile_of_a(percent.into())),
-    ];
-    let median = [percentile_of_a(50.0)];
-    let generated = with_suffix(vec(step, 1..10), &median);
-
-    // Every step must return, so the property itself has nothing to check.
-    let verdict = property.cases(32).forall(generated, |_| Ok(()));
-    require_a_percentile(property, verdict)
-        .and_then(|| property.every(shrink::by_steps([sort_has_an_inconsistent_order()]), |_| Ok(())))
-}
-
-/// Fails a vacuous pass: some percentile of two values must lie between the two values.
-fn require_a_percentile(property: &mut PropertyRunner<Script>, verdict: Verdict) -> Verdict {
-    let mut script = vec![record_in_a(10.0), record_in_a(30.0)];
-    script.extend([0.0, 50.0, 100.0].map(percentile_of_a));
-
-    let is_between = |response: &Response| matches!(response, Response::percentile(Some(10.0..=30.0)));
-    let failure = "no percentile is between the two recorded values";
-    property.require_progress(verdict, Progress::new(&script, failure, is_between))
-}
-
-/// Returns a script that takes the median after each of 100 unordered values, of which every fifth
-/// is `NaN`. `sort_by` detects an inconsistent order, and panics, only on longer inputs.
-fn sort_has_an_inconsistent_order() -> Vec<Step> {
-    let mut script = Vec::new();
-    for number in 0..100 {
-        if number % 5 == 0 {
-            script.push(record_nan(0, "a".into()));
-        } else {
-            let scrambled = number * 37 % 101;
-            script.push(record_in_a(f64::from(scrambled)));
-        }
-        script.push(percentile_of_a(50.0));
-    }
-    script
 }

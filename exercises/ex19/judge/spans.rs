@@ -1,14 +1,10 @@
 //! Checks of span contents, and of the root of a trace.
 
-use crate::judge::generators::{SLOTS, long_text, main_slot, one_of, slots_on, span_id, status, trace_id};
-use crate::judge::{PAST_1024, compare_unshrunk};
-use ex19_protocol::{CALLER_TRACE, KEYS, Response, Script, Slot, Status, Step, Thread, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
+use crate::judge::generators::{SLOTS, main_slot, one_of, slots_on, span_id, status, trace_id};
+use ex19_protocol::{KEYS, Response, Script, Slot, Status, Step, Thread, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference};
 use proptest::{collection::vec, prelude::*};
 use std::collections::BTreeMap;
-
-/// The slot of the span in fixed scripts.
-const SPAN: Slot = main_slot(0);
 
 fn slots() -> impl Strategy<Value = Slot> {
     slots_on(Thread::Main)
@@ -22,16 +18,11 @@ fn on_new_spans(step: impl Strategy<Value = Step>) -> impl Strategy<Value = Vec<
     })
 }
 
-/// R2: `Span::new` keeps name, trace and parent.
+/// R3: `Span::new` keeps name, trace and parent.
 pub fn new_span_keeps_its_name_trace_and_parent(property: &mut PropertyRunner<Script>) -> Verdict {
-    let arguments = ("[a-z ]{0,8}", trace_id(), prop::option::of(span_id()));
+    let arguments = ("[a-z]{1,8}", trace_id(), prop::option::of(span_id()));
     let generated = arguments.prop_map(|(name, trace, parent)| vec![origin_of_new_span(name, trace, parent)]);
-    let long_name_is_changed = vec![origin_of_new_span(long_text(), CALLER_TRACE.into(), None)];
-
-    property
-        .cases(32)
-        .forall(generated, matches_reference)
-        .and_then(|| compare_unshrunk(property, long_name_is_changed))
+    property.cases(32).forall(generated, matches_reference)
 }
 
 /// R2: a span keeps the last value of each of its attributes.
@@ -42,17 +33,7 @@ pub fn attributes_keep_the_last_value(property: &mut PropertyRunner<Script>) -> 
         1 => slots().prop_map(attributes),
     ];
 
-    let mut attributes_are_limited = vec![new_span(SPAN)];
-    for number in 0..PAST_1024 {
-        attributes_are_limited.push(set_attribute(SPAN, format!("key-{number}"), number.to_string()));
-    }
-    attributes_are_limited.push(set_attribute(SPAN, "key-0".into(), long_text()));
-    attributes_are_limited.extend([end(SPAN), attributes(SPAN)]);
-
-    property
-        .cases(64)
-        .forall(on_new_spans(step), matches_reference)
-        .and_then(|| compare_unshrunk(property, attributes_are_limited))
+    property.cases(64).forall(on_new_spans(step), matches_reference)
 }
 
 /// R2: events are kept in order.
@@ -62,58 +43,28 @@ pub fn events_are_kept_in_order(property: &mut PropertyRunner<Script>) -> Verdic
         1 => slots().prop_map(events),
     ];
 
-    let mut events_are_limited = vec![new_span(SPAN), add_event(SPAN, String::new())];
-    for number in 0..PAST_1024 {
-        events_are_limited.push(add_event(SPAN, number.to_string()));
-    }
-    events_are_limited.extend([add_event(SPAN, long_text()), end(SPAN), events(SPAN)]);
-
-    property
-        .cases(64)
-        .forall(on_new_spans(step), matches_reference)
-        .and_then(|| compare_unshrunk(property, events_are_limited))
+    property.cases(64).forall(on_new_spans(step), matches_reference)
 }
 
-/// R2: the status is `Unset` at first. `Error` replaces `Unset`, `Ok` replaces both, and only
-/// `set_status` changes it.
+/// R2: the status is `Unset` at first. `Error` replaces `Unset`, and `Ok` replaces both.
 pub fn set_status_records_the_outcome(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![
         (slots(), status()).prop_map(|(slot, status)| set_status(slot, status)),
         slots().prop_map(status_of),
     ];
-    let all_pairs = shrink::by_steps(event_or_end_changes_the_status());
+
+    let slot = main_slot(0);
+    let first_status_stays = vec![
+        new_span(slot),
+        set_status(slot, Status::Error("failed".into())),
+        set_status(slot, Status::Ok),
+        status_of(slot),
+    ];
 
     property
         .cases(48)
         .forall(on_new_spans(step), has_an_allowed_status)
-        .and_then(|| property.every(all_pairs, has_an_allowed_status))
-}
-
-/// Returns a script for each pair of statuses. The script sets both, and reads the status after an
-/// event and after the end.
-fn event_or_end_changes_the_status() -> Vec<Vec<Step>> {
-    let statuses = [
-        Status::Unset,
-        Status::Ok,
-        Status::Error("a".into()),
-        Status::Error(String::new()),
-    ];
-
-    let mut scripts = Vec::new();
-    for first in &statuses {
-        for second in &statuses {
-            scripts.push(vec![
-                new_span(SPAN),
-                set_status(SPAN, first.clone()),
-                set_status(SPAN, second.clone()),
-                add_event(SPAN, "exception".into()),
-                status_of(SPAN),
-                end(SPAN),
-                status_of(SPAN),
-            ]);
-        }
-    }
-    scripts
+        .and_then(|| property.every([first_status_stays], has_an_allowed_status))
 }
 
 /// Returns the rank of a status. A status must replace any status of a lower rank.
@@ -154,13 +105,12 @@ fn has_an_allowed_status(case: &Case<'_, Script>) -> Result<(), Violation> {
     Ok(())
 }
 
-/// R2: start, events and end have the times at which they happen, and only the first end counts.
+/// R2: start, events and end have the times at which they happen.
 pub fn span_records_start_event_and_end_times(property: &mut PropertyRunner<Script>) -> Verdict {
-    let step = prop_oneof![slots().prop_map(end), slots().prop_map(has_duration), Just(times())];
-    property.cases(32).forall(on_new_spans(step), matches_reference)
+    property.every([vec![times()]], matches_reference)
 }
 
-/// R5: `root_span` returns the span without a parent, at any position in the trace, or `None` if
+/// R4: `root_span` returns the span without a parent, at any position in the trace, or `None` if
 /// there is none.
 pub fn root_span_is_the_span_without_a_parent(property: &mut PropertyRunner<Script>) -> Verdict {
     const MAX_SPANS: u8 = 4;

@@ -25,7 +25,6 @@
 //! - Only the first call to `end` notifies the layers and exports the span.
 //! - All spans of a trace inherit the root's sampling decision.
 //! - An incoming `traceparent` is fully validated before any part of it is used.
-//! - A counter never decreases.
 //!
 //! # Complexity
 //!
@@ -39,7 +38,6 @@
 //! - Clearing the current span when a guard is dropped, instead of restoring the enclosing span.
 //! - Writing `Span` instead of `$crate::Span` in a macro, which breaks it in other crates.
 //! - Never calling the exporters, or exporting a span again when it is ended twice.
-//! - Rejecting a newer `traceparent` version, although all versions start with the same fields.
 //! - Making a new sampling decision in each service, which produces incomplete traces.
 //!
 //! # Example

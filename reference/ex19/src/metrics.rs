@@ -36,18 +36,17 @@ impl Meter {
     }
 }
 
-/// A sum that only grows.
+/// A sum.
 #[derive(Clone, Default)]
 pub struct Counter {
     sum: Arc<AtomicI64>,
 }
 
 impl Counter {
-    /// Adds `value`. Negative values are ignored, because monitoring systems interpret a decrease
-    /// as a restart.
+    /// Adds `value`.
     pub async fn add(&self, value: i64) {
         // `Relaxed` is enough: the sum does not synchronize any other data.
-        let more = |sum: i64| Some(sum.saturating_add(value.max(0)));
+        let more = |sum: i64| Some(sum.saturating_add(value));
         let _ = self.sum.fetch_update(Ordering::Relaxed, Ordering::Relaxed, more);
     }
 
@@ -64,11 +63,9 @@ pub struct Histogram {
 }
 
 impl Histogram {
-    /// Records a value. NaN is ignored because it has no meaningful rank.
+    /// Records a value.
     pub async fn record(&self, value: f64) {
-        if !value.is_nan() {
-            lock(&self.values).push(value);
-        }
+        lock(&self.values).push(value);
     }
 
     /// All values, in the order in which they were recorded.
@@ -101,7 +98,7 @@ mod tests {
     async fn a_percentile_is_a_value_by_its_rank() {
         let histogram = Meter::new("m").histogram("h");
         assert_eq!(histogram.percentile(50.0).await, None);
-        for value in [2.0, f64::NAN, 1.0] {
+        for value in [2.0, 1.0] {
             histogram.record(value).await;
         }
         for (p, value) in [(0.0, 1.0), (50.0, 1.0), (51.0, 2.0), (100.0, 2.0)] {

@@ -4,9 +4,6 @@
 //! traceparent: 00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01
 //!       version  trace-id                         parent-id        trace-flags
 //! ```
-//!
-//! Versions after 00 start with the same four fields and may add more after another `-` (section
-//! "Versioning of traceparent"). This lets a service parse headers from newer callers.
 
 use crate::span::context::SAMPLED;
 use crate::{SpanContext, SpanId, TraceId};
@@ -47,8 +44,7 @@ impl TraceContextPropagator {
         let span_id = digits(fields.next()?, 16).filter(|id| !is_zero(id))?;
         let flags = u8::from_str_radix(digits(fields.next()?, 2)?, 16).ok()?;
         let goes_on = fields.next().is_some();
-        // Version ff is forbidden, and version 00 has exactly four fields.
-        if version == "ff" || (version == "00" && goes_on) {
+        if version != "00" || goes_on {
             return None;
         }
         Some(SpanContext {
@@ -80,14 +76,6 @@ mod tests {
     fn is_read(header: &str) -> bool {
         let carrier = HashMap::from([(TRACEPARENT.to_owned(), header.to_owned())]);
         TraceContextPropagator::new().extract(&carrier).is_some()
-    }
-
-    #[test]
-    fn later_versions_may_say_more_behind_a_dash() {
-        assert!(is_read(&format!("cc-{IDS}-01-what-the-future-will-be-like")));
-        assert!(!is_read(&format!("cc-{IDS}-01.what-the-future-will-be-like")));
-        assert!(!is_read(&format!("00-{IDS}-01-what-the-future-will-be-like")));
-        assert!(!is_read(&format!("ff-{IDS}-01")));
     }
 
     #[test]

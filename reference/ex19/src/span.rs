@@ -78,17 +78,12 @@ impl Span {
     /// With neither, starts a new trace.
     pub(crate) fn below(name: &str, parent: Option<&Span>) -> Self {
         let parent = parent.map(SpanContext::from_span).or_else(current::context);
-        Self::start(name, parent, HashMap::new(), None)
+        Self::start(name, parent, None)
     }
 
     /// Starts a child of `parent`, or a new trace. The span is sent to `pipeline`, if any, when it
     /// ends.
-    pub(crate) fn start(
-        name: &str,
-        parent: Option<SpanContext>,
-        attributes: HashMap<String, String>,
-        pipeline: Option<Arc<Pipeline>>,
-    ) -> Self {
+    pub(crate) fn start(name: &str, parent: Option<SpanContext>, pipeline: Option<Arc<Pipeline>>) -> Self {
         let span = match parent {
             Some(parent) => Self {
                 trace_flags: parent.trace_flags,
@@ -97,11 +92,7 @@ impl Span {
             },
             None => Self::silent(name, TraceId::generate(), None),
         };
-        let span = Self {
-            attributes,
-            pipeline,
-            ..span
-        };
+        let span = Self { pipeline, ..span };
         subscriber::opened(&span);
         span
     }

@@ -16,14 +16,14 @@ pub struct TraceId(pub String);
 pub struct SpanId(pub String);
 
 impl TraceId {
-    /// Generates a random ID (R1).
+    /// Generates a unique ID (R1).
     pub fn generate() -> Self {
         todo!()
     }
 }
 
 impl SpanId {
-    /// Generates a random ID (R1).
+    /// Generates a unique ID (R1).
     pub fn generate() -> Self {
         todo!()
     }
@@ -76,12 +76,12 @@ pub enum SpanStatus {
 }
 
 impl Span {
-    /// Creates a span with the given trace and parent (R2).
+    /// Creates a span with the given trace and parent (R3).
     pub fn new(name: &str, trace_id: TraceId, parent_id: Option<SpanId>) -> Self {
         todo!("{name} {trace_id:?} {parent_id:?}")
     }
 
-    /// Makes this span the current span of this thread (R3).
+    /// Enters this span (R3).
     pub fn enter(&self) -> SpanGuard {
         todo!()
     }
@@ -101,7 +101,7 @@ impl Span {
         todo!("{status:?}")
     }
 
-    /// Ends the span, only once (R2, R6, R8).
+    /// Ends the span (R2).
     pub fn end(&mut self) {
         todo!()
     }
@@ -112,12 +112,12 @@ impl Span {
     }
 }
 
-/// Keeps its span entered for as long as it lives (R3). You will need an `impl Drop`.
+/// Keeps its span entered for as long as it lives (R3).
 pub struct SpanGuard {
     // Your choice.
 }
 
-/// Creates a child of the current span or of a given parent (R4).
+/// Creates a root span, or a child of a given parent (R3).
 #[macro_export]
 macro_rules! info_span {
     ($name:expr) => {
@@ -138,19 +138,19 @@ pub struct Trace {
 }
 
 impl Trace {
-    /// Creates a trace without spans (R5).
+    /// Creates a trace without spans (R4).
     #[expect(clippy::new_without_default, reason = "`Default` is not required")]
     pub fn new() -> Self {
         todo!()
     }
 
-    /// Returns the span that has no parent (R5).
+    /// Returns the span that has no parent (R4).
     pub fn root_span(&self) -> Option<&Span> {
         todo!()
     }
 }
 
-/// An observer of spans (R6).
+/// An observer of spans (R5).
 pub trait Layer: Send + Sync {
     /// Called when a span starts.
     fn on_new_span(&self, span: &Span);
@@ -158,7 +158,7 @@ pub trait Layer: Send + Sync {
     fn on_close(&self, span: &Span);
 }
 
-/// A set of layers to install (R6).
+/// A set of layers to install (R5).
 pub struct TracingSubscriber {
     // Your choice.
 }
@@ -204,8 +204,7 @@ impl Layer for OpenTelemetryLayer {
     }
 }
 
-/// Creates tracers whose spans go to the same exporters. If it is dropped after its spans, it loses
-/// none of them (R8).
+/// Creates tracers (R5).
 pub struct TracerProvider {
     // Your choice.
 }
@@ -219,11 +218,6 @@ impl TracerProvider {
     /// Returns a tracer for this part of the program.
     pub fn tracer(&self, name: &str) -> Tracer<'_> {
         todo!("{name}")
-    }
-
-    /// Returns once the exporters have received all spans that had ended (R8).
-    pub fn force_flush(&self) {
-        todo!()
     }
 }
 
@@ -245,7 +239,7 @@ impl TracerProviderBuilder {
     }
 }
 
-/// Starts spans (R7).
+/// Starts spans (R5).
 pub struct Tracer<'a> {
     /// The provider that receives the spans.
     #[allow(dead_code, reason = "the starter does not use it yet")]
@@ -253,18 +247,18 @@ pub struct Tracer<'a> {
 }
 
 impl Tracer<'_> {
-    /// Starts a child of the current span, or a root (R7).
+    /// Starts a root span (R5).
     pub fn start(&self, name: &str) -> Span {
         todo!("{name}")
     }
 
-    /// Starts a child of another service's span (R7, R10).
+    /// Starts a child of another service's span (R5, R6).
     pub fn start_with_context(&self, name: &str, ctx: &SpanContext) -> Span {
         todo!("{name} {ctx:?}")
     }
 }
 
-/// Sends spans out of the process (R8).
+/// Sends spans out of the process.
 pub trait SpanExporter: Send + Sync {
     /// Sends ended spans.
     fn export(&self, spans: Vec<Span>) -> Result<(), ExportError>;
@@ -274,7 +268,7 @@ pub trait SpanExporter: Send + Sync {
 #[derive(Debug)]
 pub struct ExportError(pub String);
 
-/// An exporter for an OTLP collector (R9).
+/// An exporter for an OTLP collector (R5).
 pub struct OtlpExporter {
     // Your choice.
 }
@@ -292,7 +286,7 @@ impl SpanExporter for OtlpExporter {
     }
 }
 
-/// An exporter for a Jaeger agent (R9).
+/// An exporter for a Jaeger agent (R5).
 pub struct JaegerExporter {
     // Your choice.
 }
@@ -310,12 +304,12 @@ impl SpanExporter for JaegerExporter {
     }
 }
 
-/// Creates a service's provider, which exports through OTLP (R9).
+/// Creates a service's provider, which exports through OTLP (R5).
 pub fn setup_tracing(service_name: &str, otlp_endpoint: &str) -> TracerProvider {
     todo!("{service_name} {otlp_endpoint}")
 }
 
-/// The context that travels between services (R10).
+/// The context that travels between services (R6).
 #[derive(Clone, Debug)]
 pub struct SpanContext {
     /// The trace.
@@ -329,12 +323,12 @@ pub struct SpanContext {
 }
 
 impl SpanContext {
-    /// Creates a sampled context (R10).
+    /// Creates a sampled context (R6).
     pub fn new(trace_id: TraceId, span_id: SpanId) -> Self {
         todo!("{trace_id:?} {span_id:?}")
     }
 
-    /// Returns the context of a span (R10).
+    /// Returns the context of a span (R6).
     pub fn from_span(span: &Span) -> Self {
         todo!("{span:?}")
     }
@@ -350,18 +344,18 @@ impl TraceContextPropagator {
         Self
     }
 
-    /// Writes a context (R11).
+    /// Writes a context (R7).
     pub fn inject(&self, ctx: &SpanContext, carrier: &mut HashMap<String, String>) {
         todo!("{ctx:?} {carrier:?}")
     }
 
-    /// Reads a context, if it is valid (R12).
+    /// Reads a context, if it is valid (R8).
     pub fn extract(&self, carrier: &HashMap<String, String>) -> Option<SpanContext> {
         todo!("{carrier:?}")
     }
 }
 
-/// A set of named instruments (R13, R14).
+/// A set of named instruments (R9, R10).
 pub struct Meter {
     // Your choice.
 }
@@ -372,18 +366,18 @@ impl Meter {
         todo!("{name}")
     }
 
-    /// Returns the counter with this name (R13).
+    /// Returns the counter with this name (R9).
     pub fn counter(&self, name: &str) -> Counter {
         todo!("{name}")
     }
 
-    /// Returns the histogram with this name (R14).
+    /// Returns the histogram with this name (R10).
     pub fn histogram(&self, name: &str) -> Histogram {
         todo!("{name}")
     }
 }
 
-/// A sum that never decreases (R13).
+/// A sum (R9).
 #[derive(Clone)]
 pub struct Counter {
     // Your choice.
@@ -401,7 +395,7 @@ impl Counter {
     }
 }
 
-/// Recorded values and their distribution (R14).
+/// Recorded values and their distribution (R10).
 #[derive(Clone)]
 pub struct Histogram {
     // Your choice.
@@ -421,5 +415,14 @@ impl Histogram {
     /// Returns percentile `p`, from 0 to 100.
     pub async fn percentile(&self, p: f64) -> Option<f64> {
         todo!("{p}")
+    }
+}
+
+// Optional extensions. You may leave them unwritten, or delete them.
+
+impl TracerProvider {
+    /// Returns once the exporters have received all spans that had ended (R14).
+    pub fn force_flush(&self) {
+        todo!()
     }
 }
