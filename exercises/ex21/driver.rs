@@ -11,6 +11,7 @@ use ex21_protocol::{
     Written,
 };
 use leaderless::Leaderless;
+use multi_leader::MultiLeader;
 use runner::aio::{Boxed, Flavor, Runtime};
 use runner::schedule::{Raced, Schedule};
 use single_leader::SingleLeader;
@@ -21,11 +22,14 @@ use std::time::Duration;
 const DEADLOCK_TIMEOUT: Duration = Duration::from_secs(1000);
 /// The virtual time in which background tasks must finish.
 const SETTLING_TIME: Duration = Duration::from_secs(60);
+/// The key of the writes that only load a cluster.
+const BUSY_KEY: &str = "busy";
 
 /// The clusters of a script.
 pub struct Driver {
     runtime: Runtime,
     single: Option<SingleLeader>,
+    multi: Option<MultiLeader>,
     leaderless: Option<Leaderless>,
 }
 
@@ -34,6 +38,7 @@ impl Default for Driver {
         Self {
             runtime: Runtime::new(Flavor::Paused),
             single: None,
+            multi: None,
             leaderless: None,
         }
     }
@@ -42,7 +47,7 @@ impl Default for Driver {
 impl Drop for Driver {
     /// Drops the clusters inside the runtime, which their destructors may need.
     fn drop(&mut self) {
-        let clusters = (self.single.take(), self.leaderless.take());
+        let clusters = (self.single.take(), self.multi.take(), self.leaderless.take());
         self.runtime.block_on(async { drop(clusters) });
     }
 }
@@ -92,6 +97,13 @@ impl Clusters for Driver {
         single.put(&self.runtime, &key.to_string(), value, timing)
     }
 
+    fn put_many(&mut self, count: u16) {
+        let Some(single) = &self.single else { return };
+        for value in 0..count {
+            run(&self.runtime, single.write(BUSY_KEY, value));
+        }
+    }
+
     fn get(&mut self, key: u8) -> Option<String> {
         run(&self.runtime, self.single.as_ref()?.get(&key.to_string()))
     }
@@ -132,6 +144,17 @@ impl Clusters for Driver {
         run(&self.runtime, cluster.observe(call))
     }
 
+    fn write_many(&mut self, count: u16) {
+        let Some(cluster) = &self.leaderless else { return };
+        for value in 0..count {
+            run(&self.runtime, cluster.write(BUSY_KEY, value));
+        }
+    }
+
+    fn synchronize_keys(&mut self, count: u16, rounds: usize) -> Vec<usize> {
+        self.runtime.block_on(leaderless::synchronize_keys(count, rounds))
+    }
+
     fn race_quorum(&mut self, a: QuorumCall, b: QuorumCall, schedule: Schedule) -> Raced<Option<String>> {
         let cluster = self.leaderless.as_ref();
         let perform = |call| async move { cluster?.perform(call).await };
@@ -150,5 +173,27 @@ impl Clusters for Driver {
 
     fn replicate(&mut self, resolver: Resolver, rounds: Vec<Round>) -> Vec<(Copies, Copies)> {
         run(&self.runtime, multi_leader::replicate(resolver, rounds))
+    }
+
+    fn replicate_keys(&mut self, count: u16) -> Vec<usize> {
+        self.runtime.block_on(multi_leader::replicate_keys(count))
+    }
+
+    fn race_replication(&mut self, schedule: Schedule) -> Raced<bool> {
+        let multi = run(&self.runtime, MultiLeader::new(Resolver::LastWrite));
+        let multi = &*self.multi.insert(multi);
+        let replicate = || async move {
+            multi.replicate().await;
+            true
+        };
+        self.runtime.race(schedule, || multi.write(0, 0, 1), replicate)
+    }
+
+    fn replicated_copies(&mut self) -> Copies {
+        let Some(multi) = &self.multi else {
+            return Copies::new();
+        };
+        run(&self.runtime, multi.replicate());
+        run(&self.runtime, multi.copies())
     }
 }

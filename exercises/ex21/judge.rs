@@ -14,5 +14,8 @@ use ex21_protocol::Script;
 
 judge::main!(crate::driver::Driver);
 
+/// A number of writes or keys that exceeds common sizes of buffers and batches.
+const LONG_BURST: u16 = 17_000;
+
 /// A script and the submission's responses.
 type Case<'a> = judge::Case<'a, Script>;

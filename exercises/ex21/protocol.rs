@@ -28,6 +28,8 @@ pub enum Timing {
     Normal,
     /// The tasks that the write spawns start after the tasks of the next write.
     TasksStartLate,
+    /// A write of another key starts this many milliseconds earlier.
+    OverlapsWrite(u64),
     /// Readers hold the `data` of some followers, at most until the write returns.
     SlowFollowers {
         /// One bit per follower, in the order in which the followers were added.
@@ -142,6 +144,8 @@ runner::protocol! {
         /// Writes to the leader.
         fn put(key: u8, value: u16, timing: Timing) -> Written =>
             "cluster.write(\"{key}\", \"{value}\").await /* {timing:?} */";
+        /// Writes `count` times to the leader, under a key that no step reads.
+        fn put_many(count: u16) => "for value in 0..{count} {{ cluster.write(\"busy\", value).await; }}";
         /// Reads from the leader.
         fn get(key: u8) -> Option<String> => "cluster.read_from_leader(\"{key}\").await";
         /// Lets background tasks finish, and looks at the nodes.
@@ -158,6 +162,11 @@ runner::protocol! {
             "let cluster = LeaderlessCluster::new({quorums:?}) /* add n nodes; versions held: {versions:?} */";
         /// Makes a call on the leaderless cluster.
         fn perform(call: QuorumCall) -> Observed => { show_call(*call) };
+        /// Writes `count` times to the leaderless cluster, under a key that no step reads.
+        fn write_many(count: u16) => "for value in 0..{count} {{ cluster.write(\"busy\", value).await; }}";
+        /// Runs anti-entropy on two new nodes, of which one has `count` keys. Returns their sizes.
+        fn synchronize_keys(count: u16, rounds: usize) -> Vec<usize> =>
+            "/* one of two nodes has {count} keys; their sizes after {rounds} calls of */ anti_entropy()";
         /// Makes two calls on two threads. Each returns the value that it has read or written.
         fn race_quorum(a: QuorumCall, b: QuorumCall, schedule: Schedule) -> Raced<Option<String>> =>
             "race(|| {a:?}, || {b:?})";
@@ -172,5 +181,14 @@ runner::protocol! {
         /// after each replication.
         fn replicate(resolver: Resolver, rounds: Vec<Round>) -> Vec<(Copies, Copies)> =>
             "/* {resolver:?}; rounds of write(leader, key, value): {rounds:?}; key 0 around each */ replicate()";
+        /// Writes `count` keys to one of three leaders, and replicates. Returns their sizes.
+        fn replicate_keys(count: u16) -> Vec<usize> =>
+            "/* one of three leaders writes {count} keys; their sizes after */ replicate()";
+        /// Creates three leaders, and writes "1" to key 0 while another thread replicates. Each call
+        /// returns whether it has succeeded.
+        fn race_replication(schedule: Schedule) -> Raced<bool> =>
+            "race(|| cluster.write(\"0\", \"0\", \"1\"), || cluster.replicate())";
+        /// Replicates among the leaders of the last race, and returns the copies of key 0.
+        fn replicated_copies() -> Copies => "/* key 0 on each leader after */ cluster.replicate().await";
     }
 }

@@ -113,6 +113,17 @@ impl Transactions for Driver {
         })
     }
 
+    fn append_many(&mut self, count: usize) -> usize {
+        let mut store = SagaEventStore { events: Vec::new() };
+        for index in 0..count {
+            store.append(SagaEvent::StepStarted {
+                saga_id: format!("saga-{index}"),
+                step: "step-0".to_owned(),
+            });
+        }
+        store.events.len()
+    }
+
     fn recover(&mut self, scenario: Scenario, crash_ms: u64) -> Vec<Messages> {
         self.runtime.block_on(async {
             let group = Group::new(&scenario);
@@ -121,7 +132,13 @@ impl Transactions for Driver {
             let mut runs = Vec::new();
             for behaviors in scenario.transactions {
                 let interrupted = async {
-                    let _ = tokio::time::timeout(Duration::from_millis(crash_ms), coordinator.execute(Transfer)).await;
+                    let lifetime = Duration::from_millis(crash_ms);
+                    if tokio::time::timeout(lifetime, coordinator.execute(Transfer))
+                        .await
+                        .is_err()
+                    {
+                        group.record_crash();
+                    }
                     trace::local("coordinator", "recover");
                     let _ = coordinator.recover().await;
                 };

@@ -86,6 +86,8 @@ pub enum Message {
     To(usize, Request),
     /// The coordinator gets the answer to a request.
     From(usize, Request),
+    /// The point at which an unfinished `execute` is dropped.
+    Crash,
 }
 
 /// The messages of one transaction, in order.
@@ -164,6 +166,8 @@ runner::protocol! {
         fn three_phases(scenario: Scenario) -> Vec<Messages> => "ThreePhaseCoordinator::execute // {scenario:?}";
         /// Executes a saga. Returns its calls, and whether its result is `Ok`.
         fn saga(plan: Vec<PlannedStep>) -> (Vec<Call>, bool) => "saga.execute().await.is_ok() // {plan:?}";
+        /// Appends `count` different events to an empty store, and returns its size.
+        fn append_many(count: usize) -> usize => "/* after {count} calls of append */ store.events.len()";
 
         /// Drops each `execute` of two-phase commit after `crash_ms`, and then recovers.
         fn recover(scenario: Scenario, crash_ms: u64) -> Vec<Messages> =>

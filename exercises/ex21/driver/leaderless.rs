@@ -52,13 +52,14 @@ impl Leaderless {
         Self { cluster, nodes }
     }
 
+    pub(super) async fn write(&self, key: &str, value: u16) -> bool {
+        self.cluster.write(key.to_owned(), value.to_string()).await.is_ok()
+    }
+
     /// Makes a call, and returns the value that was read or written.
     pub(super) async fn perform(&self, call: QuorumCall) -> Option<String> {
         match call {
-            QuorumCall::Write(key, value) => {
-                self.cluster.write(key.to_string(), value.to_string()).await.ok()?;
-                Some(value.to_string())
-            }
+            QuorumCall::Write(key, value) => self.write(&key.to_string(), value).await.then(|| value.to_string()),
             QuorumCall::Read(key) => self.cluster.read(&key.to_string()).await,
             QuorumCall::SetAvailable(node, available) => {
                 if node < self.nodes.len() {
@@ -104,4 +105,18 @@ impl Leaderless {
         }
         tables
     }
+}
+
+pub(super) async fn synchronize_keys(count: u16, rounds: usize) -> Vec<usize> {
+    let pair = Leaderless::new(Quorums { n: 2, r: 2, w: 1 }, &[vec![1; count.into()]]).await;
+    for _ in 0..rounds {
+        pair.cluster.anti_entropy().await;
+        tokio::time::sleep(SETTLING_TIME).await;
+    }
+
+    let mut sizes = Vec::new();
+    for data in &pair.nodes {
+        sizes.push(data.read().await.len());
+    }
+    sizes
 }

@@ -37,41 +37,77 @@ pub(super) fn resolve(resolver: Resolver, left: Conflictable, right: Conflictabl
     (resolved.value, resolved.version)
 }
 
-pub(super) async fn replicate(resolver: Resolver, rounds: Vec<Round>) -> Vec<(Copies, Copies)> {
-    let cluster = new_cluster(resolver);
-    let leaders: [SharedData; 3] = Default::default();
-    for (id, data) in leaders.iter().enumerate() {
-        let leader = LeaderNode {
-            id: id.to_string(),
-            data: Arc::clone(data),
-            region: format!("region-{id}"),
-        };
-        cluster.add_leader(leader).await;
+/// A cluster and the data of its leaders.
+pub(super) struct MultiLeader {
+    cluster: MultiLeaderCluster,
+    leaders: [SharedData; 3],
+}
+
+impl MultiLeader {
+    pub(super) async fn new(resolver: Resolver) -> Self {
+        let cluster = new_cluster(resolver);
+        let leaders: [SharedData; 3] = Default::default();
+        for (id, data) in leaders.iter().enumerate() {
+            let leader = LeaderNode {
+                id: id.to_string(),
+                data: Arc::clone(data),
+                region: format!("region-{id}"),
+            };
+            cluster.add_leader(leader).await;
+        }
+        Self { cluster, leaders }
     }
+
+    pub(super) async fn write(&self, leader: u8, key: u16, value: u16) -> bool {
+        self.cluster
+            .write(&leader.to_string(), key.to_string(), value.to_string())
+            .await
+            .is_ok()
+    }
+
+    pub(super) async fn replicate(&self) {
+        self.cluster.replicate().await;
+    }
+
+    /// Returns the copies of key 0.
+    pub(super) async fn copies(&self) -> Copies {
+        let mut copies = Copies::new();
+        for (id, data) in self.leaders.iter().enumerate() {
+            if let Some(held) = data.read().await.get("0") {
+                copies.insert(id.to_string(), held.value.clone());
+            }
+        }
+        copies
+    }
+}
+
+pub(super) async fn replicate(resolver: Resolver, rounds: Vec<Round>) -> Vec<(Copies, Copies)> {
+    let multi = MultiLeader::new(resolver).await;
 
     let mut observations = Vec::new();
     for round in rounds {
         for (leader, key, value) in round {
             wait_for_next_timestamp();
-            let _ = cluster
-                .write(&leader.to_string(), key.to_string(), value.to_string())
-                .await;
+            multi.write(leader, key.into(), value).await;
         }
 
-        let before = copies(&leaders).await;
-        cluster.replicate().await;
-        observations.push((before, copies(&leaders).await));
+        let before = multi.copies().await;
+        multi.replicate().await;
+        observations.push((before, multi.copies().await));
     }
     observations
 }
 
-/// Returns the copies of key 0.
-async fn copies(leaders: &[SharedData]) -> Copies {
-    let mut copies = Copies::new();
-    for (id, data) in leaders.iter().enumerate() {
-        if let Some(held) = data.read().await.get("0") {
-            copies.insert(id.to_string(), held.value.clone());
-        }
+pub(super) async fn replicate_keys(count: u16) -> Vec<usize> {
+    let multi = MultiLeader::new(Resolver::LastWrite).await;
+    for key in 0..count {
+        multi.write(0, key, 1).await;
     }
-    copies
+    multi.replicate().await;
+
+    let mut sizes = Vec::new();
+    for data in &multi.leaders {
+        sizes.push(data.read().await.len());
+    }
+    sizes
 }

@@ -1,6 +1,6 @@
 //! The cluster with one leader.
 
-use super::{DEADLOCK_TIMEOUT, SETTLING_TIME, run, wait_for_next_timestamp};
+use super::{BUSY_KEY, DEADLOCK_TIMEOUT, SETTLING_TIME, run, wait_for_next_timestamp};
 use ex21::{ReplicaNode, ReplicationMode, SingleLeaderCluster, VersionedValue};
 use ex21_protocol::{Copies, LeaderCall, Mode, Timing, Written};
 use runner::aio::{Boxed, Runtime};
@@ -88,6 +88,17 @@ impl SingleLeader {
         wait_for_next_timestamp();
         let mut write: Boxed<'_, Written> = Box::pin(self.observe_write(key, value, timing));
 
+        if let Timing::OverlapsWrite(ms) = timing {
+            let earlier = self.observe_write(BUSY_KEY, value, Timing::Normal);
+            let later = async {
+                sleep(Duration::from_millis(ms)).await;
+                wait_for_next_timestamp();
+                write.await
+            };
+            let (_, written) = run(runtime, async { tokio::join!(earlier, later) });
+            return written;
+        }
+
         if timing == Timing::TasksStartLate {
             // Tasks that are spawned outside `block_on` wait in tokio's global queue, which has a
             // lower priority than the local queue. Worker threads reorder tasks in the same way.
@@ -105,14 +116,14 @@ impl SingleLeader {
         self.copies(key, &[]).await
     }
 
-    async fn write(&self, key: &str, value: u16) -> bool {
+    pub(super) async fn write(&self, key: &str, value: u16) -> bool {
         self.cluster.write(key.to_owned(), value.to_string()).await.is_ok()
     }
 
     async fn observe_write(&self, key: &str, value: u16, timing: Timing) -> Written {
         let (mask, ms) = match timing {
             Timing::SlowFollowers { mask, ms } => (mask, ms),
-            Timing::Normal | Timing::TasksStartLate => (0, 0),
+            Timing::Normal | Timing::TasksStartLate | Timing::OverlapsWrite(_) => (0, 0),
         };
         let mut locks = self.lock_followers(mask).await;
 

@@ -1,13 +1,13 @@
 //! The checks of leaderless replication.
 
 use ex21_protocol::QuorumCall::{self, AntiEntropy, Read, SetAvailable, Write};
-use ex21_protocol::steps::{accepts_quorums, leaderless, perform};
+use ex21_protocol::steps::{accepts_quorums, leaderless, perform, synchronize_keys, write_many};
 use ex21_protocol::{Quorums, Response, Script, Step};
 use judge::{Progress, PropertyRunner, Verdict, matches_reference, shrink};
 use proptest::{bool::weighted, collection::vec, prelude::*, sample::select};
 
-use crate::judge::Case;
 use crate::judge::leaderless_model::*;
+use crate::judge::{Case, LONG_BURST};
 
 /// Three nodes, of which any two are a quorum.
 pub const MAJORITY: Quorums = Quorums { n: 3, r: 2, w: 2 };
@@ -37,7 +37,15 @@ pub fn outages_lose_no_accepted_write(property: &mut PropertyRunner<Script>) -> 
         keeps_newer_versions(model, call, observed)?;
         reads_the_last_write(model, call, observed)
     });
-    verdict.and_then(|| require_write(property))
+
+    let pair = Quorums { n: 2, r: 1, w: 2 };
+    let mut hints_overflow = script(pair, Vec::new(), &[SetAvailable(1, false), Write(0, 1)]);
+    hints_overflow.push(write_many(LONG_BURST));
+    hints_overflow.extend([Write(1, 2), SetAvailable(1, true)].map(perform));
+
+    verdict
+        .and_then(|| property.burst(&hints_overflow, |case: &Case<'_>| check_history(case, delivers_hints)))
+        .and_then(|| require_write(property))
 }
 
 /// R12: a read updates the nodes that answered with an older version.
@@ -63,11 +71,13 @@ pub fn anti_entropy_makes_all_nodes_equal(property: &mut PropertyRunner<Script>)
     };
 
     let copies_few_keys = script(MAJORITY, vec![vec![1; 150]], &ROUNDS);
-    check(property.cases(128), diverged(&ROUNDS), rule).and_then(|| {
-        property.every(shrink::never([copies_few_keys]), |case: &Case<'_>| {
-            check_history(case, rule)
+    check(property.cases(128), diverged(&ROUNDS), rule)
+        .and_then(|| {
+            property.every(shrink::never([copies_few_keys]), |case: &Case<'_>| {
+                check_history(case, rule)
+            })
         })
-    })
+        .and_then(|| property.burst(&[synchronize_keys(LONG_BURST, ANTI_ENTROPY_ROUNDS)], matches_reference))
 }
 
 fn check(

@@ -1,12 +1,13 @@
 //! The checks of conflict resolution and multi-leader replication.
 
 use ex21_protocol::Resolver::{self, LastWrite, Sum};
-use ex21_protocol::steps::{replicate, resolve};
+use ex21_protocol::steps::{race_replication, replicate, replicate_keys, replicated_copies, resolve};
 use ex21_protocol::{Conflictable, Response, Script, Step};
 use judge::{PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
+use runner::schedule::Schedule;
 
-use crate::judge::Case;
+use crate::judge::{Case, LONG_BURST};
 
 /// R7: `LastWriteWins` returns the value with the later timestamp, whatever the versions are.
 pub fn last_write_wins_returns_the_later_value(property: &mut PropertyRunner<Script>) -> Verdict {
@@ -75,12 +76,32 @@ pub fn custom_merge_combines_value_and_version(property: &mut PropertyRunner<Scr
 
 /// R17: a write stays on its leader until `replicate`, which gives all leaders the last write.
 pub fn leaders_agree_on_the_last_write(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.forall(replications(LastWrite), matches_reference)
+    let unknown_leader_writes = vec![replicate(LastWrite, vec![vec![(3, 0, 1)]])];
+    let replication_erases_a_write = vec![race_replication(Schedule::default()), replicated_copies()];
+
+    property
+        .forall(replications(LastWrite), matches_reference)
+        .and_then(|| property.every_unless_panic([unknown_leader_writes], matches_reference))
+        .and_then(|| property.burst(&[replicate_keys(LONG_BURST)], matches_reference))
+        .and_then(|| property.races(vec![replication_erases_a_write], keeps_the_racing_write))
 }
 
 /// R17: `replicate` merges exactly the values that were written since the last replication.
 pub fn replicate_merges_only_concurrent_writes(property: &mut PropertyRunner<Script>) -> Verdict {
     property.forall(replications(Sum), matches_reference)
+}
+
+/// Checks that a write that succeeds during a replication is on all leaders after the next one.
+fn keeps_the_racing_write(case: &Case<'_>) -> Result<(), Violation> {
+    let responses: Vec<_> = case.steps().map(|(_, _, response)| response).collect();
+    if let [Response::race_replication(raced), Response::replicated_copies(copies)] = responses[..] {
+        let is_refused = raced.results.contains(&false);
+        ensure!(
+            is_refused || copies.values().eq(["1"; 3]),
+            Violation::new(1, "\"1\" on all three leaders", format!("{copies:?}"))
+        );
+    }
+    Ok(())
 }
 
 /// Generates a conflict between two leaders.

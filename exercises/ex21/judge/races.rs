@@ -1,6 +1,6 @@
 //! Two calls at once. The clusters' methods take `&self`, so tasks may share a cluster.
 
-use ex21_protocol::{LeaderCall, Mode, QuorumCall, Response, Script, Step, Timing, steps::*};
+use ex21_protocol::{LeaderCall, Mode, QuorumCall, Quorums, Response, Script, Step, Timing, steps::*};
 use judge::{PropertyRunner, Verdict, Violation, ensure};
 use runner::schedule::Schedule;
 
@@ -24,6 +24,7 @@ pub fn concurrent_elections_finish(property: &mut PropertyRunner<Script>) -> Ver
 }
 
 /// R10: a write that is concurrent with a write or a repair still leaves a new value on `W` nodes.
+/// Two concurrent repairs finish.
 pub fn concurrent_calls_keep_a_write_quorum(property: &mut PropertyRunner<Script>) -> Verdict {
     use QuorumCall::{AntiEntropy, Read, SetAvailable, Write};
 
@@ -41,7 +42,16 @@ pub fn concurrent_calls_keep_a_write_quorum(property: &mut PropertyRunner<Script
         steps.extend([SetAvailable(1, false), SetAvailable(2, true), Read(0)].map(perform));
         steps
     });
-    property.races(scripts.to_vec(), keeps_a_new_value)
+
+    let mut repairs_deadlock = script(Quorums { n: 2, r: 1, w: 2 }, Vec::new(), &[Write(0, 1)]);
+    repairs_deadlock.extend([
+        race_quorum(AntiEntropy, AntiEntropy, Schedule::default()),
+        perform(Read(0)),
+    ]);
+
+    let mut scripts = scripts.to_vec();
+    scripts.push(repairs_deadlock);
+    property.races(scripts, keeps_a_new_value)
 }
 
 /// Checks that the last step finds only the value 1, or only the value 2.

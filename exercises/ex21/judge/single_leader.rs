@@ -8,8 +8,8 @@ use judge::{Progress, PropertyRunner, Verdict, Violation, ensure, shrink};
 use proptest::collection::{btree_map, vec};
 use proptest::{prelude::*, sample::select};
 
-use crate::judge::Case;
 use crate::judge::single_leader_model::*;
+use crate::judge::{Case, LONG_BURST};
 
 const ALL_MODES: &[Mode] = &[Synchronous, Asynchronous, SemiSynchronous(1), SemiSynchronous(2)];
 const KEYS: Range<u8> = 0..2;
@@ -39,8 +39,14 @@ pub fn asynchronous_writes_do_not_wait(property: &mut PropertyRunner<Script>) ->
 /// R5: in every mode, each follower ends up with the last confirmed write.
 pub fn followers_catch_up(property: &mut PropertyRunner<Script>) -> Verdict {
     let mut queue_overflows = cluster(Asynchronous, [(0, 1), (1, 1)]);
-    queue_overflows.extend((0..1100).map(|value| put(0, value, Timing::Normal)));
-    queue_overflows.push(settled_copies(0));
+    queue_overflows.extend([
+        put(0, 1, Timing::Normal),
+        put_many(LONG_BURST),
+        put(1, 2, Timing::Normal),
+    ]);
+    // Each look at an unused key gives a slow follower another minute.
+    queue_overflows.extend(vec![settled_copies(KEYS.end); 15]);
+    queue_overflows.extend(KEYS.map(settled_copies));
 
     check(property, histories(ALL_MODES, 1), converges)
         .and_then(|| property.burst(&queue_overflows, |case: &Case<'_>| check_history(case, converges)))
@@ -66,9 +72,10 @@ pub fn failovers_lose_no_confirmed_write(property: &mut PropertyRunner<Script>) 
         )
     };
     let start = any_cluster(&[Synchronous, SemiSynchronous(1)], 3);
-    let scripts = (start, writes(), writes()).prop_map(|(start, before, after)| {
-        let failover = vec![remove_leader(), elect(), get(0), get(1)];
-        [start, before, failover, after, vec![get(0), get(1)]].concat()
+    let newcomers = vec(any_lag().prop_map(|lag| add_node(IDS.end, lag)), 0..=1);
+    let scripts = (start, writes(), newcomers, writes()).prop_map(|(start, before, newcomers, after)| {
+        let failover = vec![remove_leader(), get(0), get(1), elect(), get(0), get(1)];
+        [start, before, newcomers, failover, after, vec![get(0), get(1)]].concat()
     });
 
     check(property, scripts, |model, step, response| {
@@ -140,7 +147,12 @@ fn any_cluster(modes: &'static [Mode], min_nodes: usize) -> impl Strategy<Value 
 /// Generates histories in which new nodes and elections each have the weight `change_weight`.
 fn histories(modes: &'static [Mode], change_weight: u32) -> impl Strategy<Value = Vec<Step>> {
     let slow = (any::<u8>(), 1..120_000_u64).prop_map(|(mask, ms)| Timing::SlowFollowers { mask, ms });
-    let timing = prop_oneof![Just(Timing::Normal), Just(Timing::TasksStartLate), slow];
+    let timing = prop_oneof![
+        2 => Just(Timing::Normal),
+        2 => Just(Timing::TasksStartLate),
+        2 => slow,
+        1 => (0..20_u64).prop_map(Timing::OverlapsWrite),
+    ];
     let step = prop_oneof![
         10 => (KEYS, any::<u16>(), timing).prop_map(|(key, value, timing)| put(key, value, timing)),
         3 => KEYS.prop_map(get),

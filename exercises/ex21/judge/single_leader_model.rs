@@ -112,16 +112,20 @@ pub fn has_enough_copies(model: &Model, step: &Step, response: &Response) -> Res
     Ok(())
 }
 
-/// Checks that the leader returns the last confirmed write.
+/// Checks that a read returns the last confirmed write. Without a leader, it may return nothing.
 pub fn reads_the_last_write(model: &Model, step: &Step, response: &Response) -> Result<(), String> {
-    let (Step::get { key }, Response::get(read), Some(_)) = (step, response, &model.leader) else {
+    let (Step::get { key }, Response::get(read)) = (step, response) else {
         return Ok(());
     };
     let Some(Confirmed { values, .. }) = model.confirmed.get(key) else {
         return Ok(());
     };
 
-    if read.as_ref().is_none_or(|value| !values.contains(value)) {
+    let is_right = match read {
+        Some(value) => values.contains(value),
+        None => model.leader.is_none(),
+    };
+    if !is_right {
         return Err(format!("one of {values:?}"));
     }
     Ok(())

@@ -53,6 +53,10 @@ impl Group {
         std::mem::take(&mut self.current().messages)
     }
 
+    pub(super) fn record_crash(&self) {
+        self.current().messages.push(Message::Crash);
+    }
+
     fn current(&self) -> MutexGuard<'_, CurrentTransaction> {
         self.current.lock().unwrap_or_else(PoisonError::into_inner)
     }

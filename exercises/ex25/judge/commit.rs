@@ -2,7 +2,7 @@
 
 use ex25_protocol::steps::{recover, three_phases, two_phases};
 use ex25_protocol::{Behavior, Message, Request, Response, Scenario, Script, Step, Vote};
-use judge::{Progress, PropertyRunner, Verdict};
+use judge::{Progress, PropertyRunner, Verdict, Violation, ensure, shrink};
 use proptest::prelude::*;
 
 use crate::judge::Case;
@@ -14,7 +14,7 @@ type Protocol = fn(Scenario) -> Step;
 
 /// R1: a transaction commits only after every participant has voted for it, and is then not aborted.
 pub fn two_phase_commit_is_atomic(property: &mut PropertyRunner<Script>) -> Verdict {
-    check_protocol(property, two_phases, commit_is_unanimous)
+    check_protocol(property, two_phases, commit_is_unanimous).and_then(|| check_zero_timeout(property, two_phases))
 }
 
 /// R2: unless the transaction commits, every participant that votes to commit receives `abort`.
@@ -34,7 +34,7 @@ pub fn two_phase_votes_count_until_the_timeout(property: &mut PropertyRunner<Scr
 
 /// R6: a transaction commits only after every participant has voted for it, and is then not aborted.
 pub fn three_phase_commit_is_atomic(property: &mut PropertyRunner<Script>) -> Verdict {
-    check_protocol(property, three_phases, commit_is_unanimous)
+    check_protocol(property, three_phases, commit_is_unanimous).and_then(|| check_zero_timeout(property, three_phases))
 }
 
 /// R6: unless the transaction commits, every participant that votes to commit receives `abort`.
@@ -62,12 +62,22 @@ pub fn coordinator_crash_leaves_one_decision(property: &mut PropertyRunner<Scrip
     let crash_ms = prop_oneof![0..2 * PROMPT_MS, 0..MAX_TIMEOUT_MS];
     let scripts = (any_scenario(), crash_ms).prop_map(|(scenario, crash_ms)| vec![recover(scenario, crash_ms)]);
 
-    let verdict = property.forall(scripts, |case: &Case<'_>| {
+    let mut log_overflows = Scenario {
+        timeout_ms: MIN_TIMEOUT_MS,
+        transactions: vec![vec![Behavior::AGREES]; 8200],
+    };
+    log_overflows.transactions.push(vec![voter(Vote::Silent, 0)]);
+
+    let holds = |case: &Case<'_>| {
         check_executions(case, commit_is_unanimous)?;
         check_executions(case, abort_reaches_all)?;
+        check_executions(case, recovery_repeats_the_decision)?;
         check_executions(case, begun_commit_reaches_all)
-    });
-    verdict.and_then(|| require_commit(property, two_phases))
+    };
+    property
+        .forall(scripts, holds)
+        .and_then(|| property.burst(&[recover(log_overflows, MIN_TIMEOUT_MS / 2)], holds))
+        .and_then(|| require_commit(property, two_phases))
 }
 
 /// Checks `rule` on enumerated and generated scenarios, and that `protocol` commits at all.
@@ -90,14 +100,36 @@ fn check_timeout(property: &mut PropertyRunner<Script>, protocol: Protocol) -> V
     property.forall(scripts, |case: &Case<'_>| check_executions(case, respects_the_timeout))
 }
 
+/// Checks that a timeout of zero does not turn a refusal into a commit. A design may reject that
+/// timeout, or retry for ever.
+fn check_zero_timeout(property: &mut PropertyRunner<Script>, protocol: Protocol) -> Verdict {
+    let script = [protocol(single(0, vec![voter(Vote::No, 0)]))];
+    if !property.returns(&script) {
+        return Verdict::Passed;
+    }
+
+    property.every(shrink::never([script]), |case: &Case<'_>| {
+        for (at, _, response) in case.steps() {
+            ensure!(
+                !commits(response),
+                Violation::new(at, "no Commit, because p0 refuses", format!("{response:?}"))
+            );
+        }
+        Ok(())
+    })
+}
+
 fn require_commit(property: &mut PropertyRunner<Script>, protocol: Protocol) -> Verdict {
     let script = [protocol(single(MAX_TIMEOUT_MS, vec![Behavior::AGREES; 3]))];
-    let commits = |response: &Response| match response {
+    property.require_progress(Verdict::Passed, Progress::new(&script, "nobody commits", commits))
+}
+
+fn commits(response: &Response) -> bool {
+    match response {
         Response::two_phases(runs) | Response::three_phases(runs) => runs
             .iter()
             .flatten()
             .any(|message| matches!(message, Message::To(_, Request::Commit))),
         _ => false,
-    };
-    property.require_progress(Verdict::Passed, Progress::new(&script, "nobody commits", commits))
+    }
 }

@@ -1,7 +1,14 @@
-//! The state that is rebuilt from a saga's events.
+//! The event store, and the state that is rebuilt from a saga's events.
 
-use ex25_protocol::{Event, EventKind::*, Script, steps::rebuild};
+use ex25_protocol::{Event, EventKind::*, Script, steps::*};
 use judge::{PropertyRunner, Verdict, matches_reference, shrink};
+
+/// R10: `append` drops no event, however many the store has.
+pub fn the_store_keeps_every_event(property: &mut PropertyRunner<Script>) -> Verdict {
+    property
+        .every([vec![append_many(3)]], matches_reference)
+        .and_then(|| property.burst(&[append_many(17_000)], matches_reference))
+}
 
 /// R14: `rebuild_state` gives the state after the saga's own events, and ignores other sagas.
 pub fn rebuild_state_replays_only_its_saga(property: &mut PropertyRunner<Script>) -> Verdict {

@@ -123,6 +123,31 @@ pub fn begun_commit_reaches_all(txn: &Execution<'_>) -> Result<(), String> {
     Ok(())
 }
 
+/// Checks that a prepared participant on which the decision has only failed before a crash is sent
+/// the decision afterwards.
+pub fn recovery_repeats_the_decision(txn: &Execution<'_>) -> Result<(), String> {
+    let Some(crash) = txn.messages.iter().position(|message| *message == Message::Crash) else {
+        return Ok(());
+    };
+    let (before, after) = txn.messages.split_at(crash);
+
+    for (index, behavior) in txn.behaviors.iter().enumerate() {
+        let Ack::Fails(failures) = behavior.decision else {
+            continue;
+        };
+        let is_decision = |message: &Message| matches!(message, Message::To(to, Commit | Abort) if *to == index);
+        let attempts = before.iter().filter(|message| is_decision(message)).count();
+
+        let has_missed_it = behavior.vote == Vote::Yes && (1..=usize::from(failures)).contains(&attempts);
+        if has_missed_it && !after.iter().any(is_decision) {
+            return Err(format!(
+                "the decision again for p{index}, which has not acknowledged it"
+            ));
+        }
+    }
+    Ok(())
+}
+
 fn all_receive_commit(txn: &Execution<'_>) -> Result<(), String> {
     match (0..txn.behaviors.len()).find(|&index| !txn.sends_to(index, Commit)) {
         Some(index) => Err(format!("Commit for p{index}")),

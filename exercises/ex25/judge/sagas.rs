@@ -1,7 +1,7 @@
 //! The checks of sagas. A call that fails may be retried.
 
 use ex25_protocol::{Call, PlannedStep, Response, Script, Step, steps::saga};
-use judge::{PropertyRunner, Verdict, Violation};
+use judge::{PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{bool::weighted, collection::vec, prelude::*};
 
 use crate::judge::Case;
@@ -27,6 +27,11 @@ pub fn saga_runs_actions_until_one_fails(property: &mut PropertyRunner<Script>) 
     })
 }
 
+/// R7: a saga without steps returns `Ok`.
+pub fn empty_saga_succeeds(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.every([vec![saga(Vec::new())]], matches_reference)
+}
+
 /// R8: after a failure, exactly the completed steps are compensated, in reverse order.
 pub fn saga_compensates_completed_steps_in_reverse(property: &mut PropertyRunner<Script>) -> Verdict {
     check_sagas(property, |plan, calls, _| {
@@ -43,7 +48,7 @@ pub fn saga_compensates_completed_steps_in_reverse(property: &mut PropertyRunner
     })
 }
 
-/// Checks `rule` on generated sagas, and on a long saga whose last action fails.
+/// Checks `rule` on generated sagas, and on long sagas whose last action fails.
 fn check_sagas(property: &mut PropertyRunner<Script>, rule: Rule) -> Verdict {
     let holds = |case: &Case<'_>| {
         for (at, step, response) in case.steps() {
@@ -63,11 +68,12 @@ fn check_sagas(property: &mut PropertyRunner<Script>, rule: Rule) -> Verdict {
         compensation_fails,
     };
     let any_step = (0..12_usize, weighted(0.2), weighted(0.15)).prop_map(planned);
-    let long_plan = (0..=70).map(|name| planned((name, name == 70, false))).collect();
+    let long_plan = |last: usize| (0..=last).map(|name| planned((name, name == last, false))).collect();
 
     property
         .forall(vec(any_step, 1..10).prop_map(|plan| vec![saga(plan)]), holds)
-        .and_then(|| property.every([vec![saga(long_plan)]], holds))
+        .and_then(|| property.every([vec![saga(long_plan(70))]], holds))
+        .and_then(|| property.burst(&[saga(long_plan(1100))], holds))
 }
 
 fn fails(plan: &[PlannedStep], call: Call) -> bool {
