@@ -36,10 +36,9 @@ pub fn general(course: &Course) -> Result<Vec<GeneralCrate>, Diagnostic> {
     let mut crates = Vec::new();
     for (key, entry) in &manifest.dependencies {
         // `is_crates_io` panics on an inherited dependency, which has no series.
-        let is_plain = || entry.is_crates_io() && !entry.optional();
-        let Some(series) = series(entry).filter(|_| is_plain()) else {
+        let Some(series) = series(entry).filter(|_| entry.is_crates_io()) else {
             let message = format!("`{key}` is not a plain dependency on a version from crates.io");
-            let remedy = "write a version such as \"0.8\", without `path`, `git` or `optional`";
+            let remedy = "write a version such as \"0.8\", without `path` or `git`";
             return Err(invalid(message, remedy));
         };
 
@@ -47,13 +46,30 @@ pub fn general(course: &Course) -> Result<Vec<GeneralCrate>, Diagnostic> {
             key: key.clone(),
             package: entry.package().unwrap_or(key).to_owned(),
             series,
+            only_for: entry
+                .optional()
+                .then(|| features_that_enable(&manifest, key)),
         });
     }
     Ok(crates)
 }
 
-/// Returns the general crates that `exercise` does not exclude. Fails if an excluded name is not a
-/// general crate.
+/// Returns the names of the features of `manifest` that list the optional dependency `key`.
+fn features_that_enable(manifest: &CargoManifest, key: &str) -> Vec<String> {
+    let mut names = Vec::new();
+    for (name, enabled) in &manifest.features {
+        if enabled
+            .iter()
+            .any(|it| it.trim_start_matches("dep:") == key)
+        {
+            names.push(name.clone());
+        }
+    }
+    names
+}
+
+/// Returns the general crates that are offered to `exercise`, and that it does not exclude. Fails if
+/// an excluded name is not a general crate.
 pub(crate) fn general_for(
     course: &Course,
     exercise: &Exercise,
@@ -61,6 +77,14 @@ pub(crate) fn general_for(
     let all = general(course)?;
 
     let mut offered = all.clone();
+    let id = exercise.id.to_string();
+    offered.retain(|general| {
+        general
+            .only_for
+            .as_ref()
+            .is_none_or(|ids| ids.contains(&id))
+    });
+
     for name in &exercise.excluded_crates {
         if name == ALL {
             offered.clear();
@@ -124,6 +148,16 @@ mod tests {
     fn first_exercise(course: &Course) -> Exercise {
         let id = "ex00".parse().unwrap();
         Package::unlisted(course, &id).unwrap().exercise
+    }
+
+    #[test]
+    fn an_optional_crate_is_offered_to_the_exercises_that_name_it() {
+        let course = built_in_course();
+        for (id, is_offered) in [("ex16", true), ("ex17", false)] {
+            let package = Package::unlisted(&course, &id.parse().unwrap()).unwrap();
+            let crates = allowed(&course, &package.exercise);
+            assert_eq!(crates.contains_key("tonic"), is_offered, "{id}");
+        }
     }
 
     #[test]

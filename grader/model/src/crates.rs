@@ -5,7 +5,7 @@ use std::fmt;
 
 use semver::{Op, Version, VersionReq};
 
-/// One version of a crate that the course offers to all its exercises.
+/// One version of a crate that the course offers to its exercises.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct GeneralCrate {
     /// The dependency's key in the manifest of the general crates, such as `rand-8`.
@@ -14,6 +14,8 @@ pub struct GeneralCrate {
     pub package: String,
     /// The offered version.
     pub series: Series,
+    /// The IDs of the only exercises that get the crate, or `None` for all exercises.
+    pub only_for: Option<Vec<String>>,
 }
 
 impl GeneralCrate {

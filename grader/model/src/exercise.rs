@@ -256,7 +256,9 @@ impl Exercise {
 
     /// Whether `id` is the check that looks for the declarations of the completion.
     pub fn is_completion_check(&self, id: &CheckId) -> bool {
-        self.completion.as_ref().is_some_and(|it| it.check == *id)
+        self.completion
+            .as_ref()
+            .is_some_and(|it| it.check.as_ref() == Some(id))
     }
 
     /// Whether the exercise's tests and submissions may start programs.
@@ -417,7 +419,11 @@ pub struct Completion {
     /// The declarations, as code blocks of Markdown.
     pub declarations: String,
     /// A public test that compiles exactly if the submission has the declarations.
-    pub check: CheckId,
+    pub check: Option<CheckId>,
+    /// The files that the grader replaces or ignores, such as `build.rs`. Work whose build fails
+    /// because of such a file lacks the completion.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub files: Vec<String>,
     /// The crates whose versions the declarations fix.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub crates: Vec<String>,

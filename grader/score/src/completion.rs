@@ -16,9 +16,9 @@ use moulinette_model::verdict::Verdict;
 pub(crate) fn find_missing(result: &ExerciseResult<'_>) -> Option<MissingCompletion> {
     let completion = result.exercise.completion.as_ref()?;
     let is_missing = match &result.results {
-        RunResults::Graded { checks, .. } => checks
-            .iter()
-            .any(|check| check.id == completion.check && check.verdict == Verdict::NotCompiled),
+        RunResults::Graded { checks, .. } => checks.iter().any(|check| {
+            result.exercise.is_completion_check(&check.id) && check.verdict == Verdict::NotCompiled
+        }),
         RunResults::BuildFailed { errors, .. } => {
             errors.iter().any(|error| contradicts(error, completion))
         }
@@ -32,15 +32,15 @@ pub(crate) fn find_missing(result: &ExerciseResult<'_>) -> Option<MissingComplet
     })
 }
 
-/// Returns whether `error` says that the submission has another version of a crate or of a `.proto`
-/// file than `completion` fixes.
+/// Returns whether `error` says that the submission has another version of a crate or of a file
+/// than `completion` fixes.
 fn contradicts(error: &CompileError, completion: &Completion) -> bool {
     match &error.incompatible_crate {
         Some(name) => completion
             .crates
             .iter()
             .any(|fixed| fixed.replace('-', "_") == *name),
-        None => error.file.ends_with(".proto"),
+        None => completion.files.contains(&error.file),
     }
 }
 
@@ -80,7 +80,8 @@ mod tests {
         subject.exercise.completion = Some(Completion {
             text: "Add a node.".into(),
             declarations: "fn add_node();".to_owned(),
-            check: check_id("spec/declared"),
+            check: Some(check_id("spec/declared")),
+            files: vec!["proto/tasks.proto".to_owned()],
             crates: vec!["tonic".to_owned()],
         });
         subject

@@ -64,10 +64,12 @@ impl Admitted {
         &self.sources.findings
     }
 
-    /// Returns whether any source file names a type of socket.
+    /// Returns whether any source file names a type of socket, or a crate that opens sockets.
     pub fn names_sockets(&self) -> bool {
         let mut texts = self.sources.files.values();
-        texts.any(|text| has_any_word(text, rules::SOCKETS))
+        texts.any(|text| {
+            has_any_word(text, rules::SOCKETS) || has_any_word(text, rules::NETWORK_CRATES)
+        })
     }
 
     /// Returns the policy violations in the files that the compiler has read, whose paths are

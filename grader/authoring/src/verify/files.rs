@@ -178,7 +178,7 @@ fn check_requirements(package: &Package) -> Vec<Problem> {
 /// Returns a problem if the check of the exercise's completion does not run by default.
 fn check_completion(package: &Package) -> Option<Problem> {
     let exercise = &package.exercise;
-    let id = &exercise.completion.as_ref()?.check;
+    let id = exercise.completion.as_ref()?.check.as_ref()?;
     let fault = match package.checks.iter().find(|check| check.id == *id) {
         None => "is not a check",
         Some(check) if exercise.has_extension_among(&check.requirements) => "names an extension",

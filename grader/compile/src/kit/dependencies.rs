@@ -61,6 +61,13 @@ pub(super) fn general<'c>(
             add(&mut manifest, &dependency, GENERAL_FOLDER);
         }
     }
+
+    // Cargo would not build an optional crate.
+    for (_, entry) in manifest.section("dependencies").iter_mut() {
+        if let Some(details) = entry.as_table_mut() {
+            details.remove("optional");
+        }
+    }
     manifest
 }
 

@@ -87,6 +87,9 @@ pub(super) const RESTRICTED: &[Restricted] = &[
 /// The types of `std::net` and `tokio::net` that open sockets.
 pub(super) const SOCKETS: &[&str] = &["TcpListener", "TcpSocket", "TcpStream", "UdpSocket"];
 
+/// Common crates that open sockets for their callers.
+pub(super) const NETWORK_CRATES: &[&str] = &["hyper", "reqwest", "tonic"];
+
 impl Restricted {
     const fn new(rule: Rule, module: &'static str, items: &'static [&'static str]) -> Self {
         Self {
