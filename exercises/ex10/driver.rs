@@ -6,18 +6,18 @@ mod faults;
 mod invariants;
 mod network;
 mod scenarios;
+mod symptoms;
 
 use ex10::{ChaosConfig, ChaosRunner, ClockSimulator, FailpointRegistry, NetworkSimulator, SimulationMode};
 use ex10_protocol::{
-    Action, ActionCounts, Chaos, ConcurrentHits, Condition, Delay, Event, Kind, Lifetime, Node, Op, Outcome, Plan,
-    Reading, Report, Sent, ViolationFields,
+    Action, Chaos, Condition, Delay, Event, Kind, Lifetime, Node, Op, Outcome, Pair, Plan, Reading, Report, Sent,
+    Symptom,
 };
 use runner::aio::{Flavor, Runtime};
 use runner::schedule::{Raced, Schedule};
 use runner::{real_time, trace};
 use std::any::Any;
 use std::cell::OnceCell;
-use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
@@ -25,8 +25,8 @@ use std::time::{Duration, Instant};
 /// The seed of the network and of the runner, unless a step sets another seed.
 const DEFAULT_SEED: u64 = 1;
 
-/// The lifetime of the partition that must not end early: a little less than a second.
-const SHORT_PARTITION_MS: u64 = 900;
+const HOUR: Duration = Duration::from_secs(3600);
+
 /// The time by which a submission may end a partition early, because it rounds instants.
 const EXPIRY_SLACK: Duration = Duration::from_millis(10);
 
@@ -35,7 +35,10 @@ pub struct Driver {
     runtime: Runtime,
     registry: Arc<FailpointRegistry>,
     network: Arc<NetworkSimulator>,
-    clock: Arc<ClockSimulator>,
+    /// Created on first use, like the runner.
+    clock: OnceCell<Box<dyn Any>>,
+    /// The time from which `hours_passed` counts.
+    first_reading: Option<Duration>,
     /// Created on first use, so that other scripts work if the submission has no runner.
     runner: OnceCell<Box<dyn Any>>,
     /// The number of calls of all callbacks.
@@ -50,12 +53,12 @@ impl Default for Driver {
         let runtime = Runtime::new(Flavor::Paused);
         let registry = Arc::new(FailpointRegistry::new());
         let network = Arc::new(network::create(DEFAULT_SEED, 0, 0, 0));
-        let clock = Arc::new(ClockSimulator::new(0.0));
         Self {
             runtime,
             registry,
             network,
-            clock,
+            clock: OnceCell::new(),
+            first_reading: None,
             runner: OnceCell::new(),
             calls: Arc::default(),
             partition_end: None,
@@ -77,7 +80,7 @@ impl Driver {
     /// Creates a `ChaosRunner` over the current network, clock and registry, and hides its type.
     fn create_runner(&self, config: ChaosConfig) -> Box<dyn Any> {
         let network = Arc::clone(&self.network);
-        let clock = Arc::clone(&self.clock);
+        let clock = Arc::clone(self.clock());
         let registry = Arc::clone(&self.registry);
         Box::new(ChaosRunner::new(config, network, clock, registry))
     }
@@ -96,6 +99,12 @@ impl Driver {
         is_in_time
     }
 
+    /// Returns the script's clock, which is created on first use.
+    fn clock(&self) -> &Arc<ClockSimulator> {
+        let clock = self.clock.get_or_init(|| Box::new(Arc::new(ClockSimulator::new(1.0))));
+        clock.downcast_ref().expect("the cell holds only clocks")
+    }
+
     /// Returns the script's runner, which is created with the default settings on first use.
     fn runner(&self) -> &ChaosRunner {
         let create = || self.create_runner(runner_config(DEFAULT_SEED));
@@ -103,9 +112,14 @@ impl Driver {
         runner.downcast_ref().expect("the cell holds only runners")
     }
 
-    /// Returns the virtual time of the runtime.
-    fn tokio_now(&self) -> tokio::time::Instant {
-        self.runtime.block_on(async { tokio::time::Instant::now() })
+    /// Returns the real time plus the runtime's virtual time that `call` takes.
+    fn time_taken(&self, call: impl FnOnce()) -> Duration {
+        let virtual_now = || self.runtime.block_on(async { tokio::time::Instant::now() });
+
+        let real_start = Instant::now();
+        let virtual_start = virtual_now();
+        call();
+        virtual_now() - virtual_start + real_start.elapsed()
     }
 }
 
@@ -127,15 +141,13 @@ fn probability(percent: u8) -> f64 {
 struct Shared<'d> {
     registry: &'d FailpointRegistry,
     network: &'d NetworkSimulator,
-    clock: &'d ClockSimulator,
 }
 
 /// Makes one call of a race, and returns whether the call gave an error.
 async fn perform(shared: Shared<'_>, op: Op) -> bool {
     match op {
-        Op::Check => return shared.registry.check("disk").await.is_err(),
+        Op::Check => return shared.registry.maybe_fail("disk").await.is_err(),
         Op::Disable => shared.registry.disable("disk").await,
-        Op::Advance => shared.clock.advance(Duration::from_millis(1)).await,
         Op::Separate(node) => {
             let partition = network::partition(vec![0], vec![node], Kind::Bidirectional, Lifetime::Forever);
             shared.network.partition(partition).await;
@@ -160,18 +172,16 @@ impl Chaos for Driver {
         self.runtime.block_on(self.registry.set(&name, action));
     }
 
-    fn set_others(&mut self, count: u16) {
-        for number in 0..count {
-            self.set(format!("other{number}"), Action::Return("e".to_owned()));
-        }
-    }
-
     fn disable(&mut self, name: String) {
         self.runtime.block_on(self.registry.disable(&name));
     }
 
     fn check(&mut self, name: String) -> Outcome {
         failpoints::outcome(self.runtime.block_on(self.registry.check(&name)))
+    }
+
+    fn hit_panic(&mut self) -> bool {
+        failpoints::hit_panic(self)
     }
 
     fn maybe_fail(&mut self, name: String) -> Outcome {
@@ -190,25 +200,12 @@ impl Chaos for Driver {
         failpoints::check_on(self, thread, name)
     }
 
-    fn check_together(&mut self, name: String, tasks: u8) -> ConcurrentHits {
+    fn check_together(&mut self, name: String, tasks: u8) -> u32 {
         failpoints::check_together(self, &name, tasks)
     }
 
     fn idle(&mut self, millis: u32) {
         self.runtime.advance_every_clock(Duration::from_millis(millis.into()));
-    }
-
-    fn pause(&mut self) {
-        std::thread::sleep(Duration::from_millis(6));
-    }
-
-    fn heals_early(&mut self) -> bool {
-        let lifetime = Lifetime::Millis(SHORT_PARTITION_MS);
-        self.partition(vec![0], vec![1], Kind::Bidirectional, lifetime);
-        self.heal_expired();
-
-        let has_healed = self.blocked_links().is_empty();
-        has_healed && self.is_before_expiry()
     }
 
     fn send_before_expiry(&mut self, from: Node, to: Node) -> Option<Sent> {
@@ -234,6 +231,7 @@ impl Chaos for Driver {
 
     fn new_network(&mut self, seed: u64, loss: u8, latency: u32, jitter: u32) {
         self.network = Arc::new(network::create(seed, loss, latency, jitter));
+        self.clock = OnceCell::new();
         self.runner = OnceCell::new();
     }
 
@@ -248,10 +246,6 @@ impl Chaos for Driver {
 
         let partition = network::partition(a, b, kind, life);
         self.runtime.block_on(self.network.partition(partition));
-    }
-
-    fn partition_others(&mut self, count: u16) {
-        network::partition_others(self, count);
     }
 
     fn heal_all(&mut self) {
@@ -275,10 +269,6 @@ impl Chaos for Driver {
         network::add_drop_rule(self, from, to, dropped, corrupted);
     }
 
-    fn drop_from_others(&mut self, count: u16) {
-        network::drop_from_others(self, count);
-    }
-
     fn latencies(&mut self, from: Node, to: Node, times: u16) -> Vec<u64> {
         network::latencies(self, from, to, times)
     }
@@ -287,43 +277,36 @@ impl Chaos for Driver {
         network::send(self, from, to, times)
     }
 
-    fn advance(&mut self, nanos: u64) {
-        self.runtime.block_on(self.clock.advance(Duration::from_nanos(nanos)));
+    fn advance(&mut self, time: u32) -> Reading {
+        clock::measure(self, millis(time), || {
+            self.runtime.block_on(self.clock().advance(millis(time)))
+        })
     }
 
-    fn sleep(&mut self, nanos: u64) -> Duration {
-        let before = self.tokio_now();
-        self.runtime.block_on(self.clock.sleep(Duration::from_nanos(nanos)));
-        self.tokio_now() - before
+    fn sleep(&mut self, time: u32) -> bool {
+        clock::sleep(self, millis(time))
     }
 
-    fn now(&mut self) -> Duration {
-        self.runtime.block_on(self.clock.now())
+    fn hours_passed(&mut self) -> u64 {
+        let now = self.runtime.block_on(self.clock().now());
+        let first = *self.first_reading.get_or_insert(now);
+        (now.saturating_sub(first) + HOUR / 2).as_secs() / HOUR.as_secs()
+    }
+
+    fn race_advances(&mut self, schedule: Schedule) -> Raced<()> {
+        let clock = self.clock();
+        self.runtime
+            .race(schedule, || clock.advance(HOUR), || clock.advance(HOUR))
+    }
+
+    fn compare_skew(&mut self, node: Node, millis: i64) -> Reading {
+        clock::compare_skew(self, node, millis)
     }
 
     fn set_skew(&mut self, node: Node, millis: i64) {
         trace::local(format_args!("n{node}"), format_args!("skew {millis} ms"));
         self.runtime
-            .block_on(self.clock.set_clock_skew(&network::name(node), millis));
-    }
-
-    fn now_for_node(&mut self, node: Node) -> Duration {
-        let now = self.runtime.block_on(self.clock.now_for_node(&network::name(node)));
-        trace::local(format_args!("n{node}"), format_args!("now {now:?}"));
-        now
-    }
-
-    fn read_scaled_clock(&mut self, percent: u32) -> Reading {
-        clock::read_scaled(self, percent)
-    }
-
-    fn configure(&mut self, tracing: bool, invariants: bool) {
-        let config = ChaosConfig {
-            enable_tracing: tracing,
-            check_invariants: invariants,
-            ..runner_config(DEFAULT_SEED)
-        };
-        self.runner = OnceCell::from(self.create_runner(config));
+            .block_on(self.clock().set_clock_skew(&network::name(node), millis));
     }
 
     fn run_built(&mut self, plan: Vec<Plan>) -> Option<Report> {
@@ -334,45 +317,44 @@ impl Chaos for Driver {
         invariants::register_scripted(self, name, answers);
     }
 
-    fn blocking_invariant(&mut self, name: String, holds: bool) {
-        invariants::register_blocking(self, name, holds);
+    fn check_all(&mut self) -> bool {
+        self.runtime.block_on(self.runner().check_all_invariants()).is_ok()
     }
 
-    fn check_all(&mut self) -> Option<ViolationFields> {
-        let checked = self.runtime.block_on(self.runner().check_all_invariants());
-        checked.err().map(invariants::fields)
+    fn turn_tracing_off(&mut self) {
+        let config = ChaosConfig {
+            enable_tracing: false,
+            ..runner_config(DEFAULT_SEED)
+        };
+        self.runner = OnceCell::from(self.create_runner(config));
     }
 
-    fn run(&mut self, name: String, plan: Vec<Plan>) -> Option<Report> {
-        scenarios::run(self, name, plan)
+    fn wait_simulated(&mut self, time: u32) -> Reading {
+        clock::measure(self, millis(time), || scenarios::wait(self, millis(time)))
     }
 
-    fn try_remove(&mut self, id: String) {
-        let plan = vec![Plan::RemoveFault(id)];
-        let _ = catch_unwind(AssertUnwindSafe(|| scenarios::run(self, "removes".into(), plan)));
+    fn wait_in_real_time(&mut self, time: u32) -> bool {
+        let config = ChaosConfig {
+            mode: SimulationMode::RealTime,
+            ..runner_config(DEFAULT_SEED)
+        };
+        self.runner = OnceCell::from(self.create_runner(config));
+
+        let waited = self.time_taken(|| scenarios::wait(self, millis(time)));
+        waited >= millis(time) / 2
     }
 
-    fn count_actions(&mut self, times: u32) -> Option<ActionCounts> {
-        let plan = vec![Plan::Loop(times, vec![Plan::Action("act1".into())])];
-        let report = scenarios::run(self, "repeats".into(), plan)?;
+    fn run_watched(&mut self, symptom: Symptom, plan: Vec<Plan>) -> Option<Vec<Vec<Pair>>> {
+        symptoms::run_watched(self, symptom, plan)
+    }
 
-        Some(ActionCounts {
-            in_report: scenarios::count_actions(&report.events),
-            in_log: scenarios::count_actions(&scenarios::event_log(self)),
-        })
+    fn run(&mut self, plan: Vec<Plan>) -> Option<Report> {
+        scenarios::run(self, plan)
     }
 
     fn run_seeded(&mut self, seed: u64, plan: Vec<Plan>) -> Option<Report> {
         self.runner = OnceCell::from(self.create_runner(runner_config(seed)));
-        scenarios::run(self, "seeded".to_owned(), plan)
-    }
-
-    fn time_run(&mut self, plan: Vec<Plan>) -> Option<u64> {
-        let before = self.tokio_now();
-        scenarios::run(self, "timed".to_owned(), plan)?;
-
-        let waited = self.tokio_now().saturating_duration_since(before);
-        Some(whole_millis(waited))
+        scenarios::run(self, plan)
     }
 
     fn event_log(&mut self) -> Vec<Event> {
@@ -387,7 +369,6 @@ impl Chaos for Driver {
         let shared = Shared {
             registry: &self.registry,
             network: &self.network,
-            clock: &self.clock,
         };
         self.runtime
             .race(schedule, || perform(shared, a), || perform(shared, b))

@@ -1,10 +1,8 @@
 //! The protocol of EX10: operations on failpoints, a network, a clock and a scenario runner.
 //!
-//! Probabilities are in percent. The clock has scale 0, so simulated time is exact.
+//! Probabilities are in percent. The clock has scale 1, and may start at any time.
 
-use std::collections::BTreeMap;
 use std::fmt;
-use std::time::Duration;
 
 use runner::schedule::{Raced, Schedule};
 use serde::{Deserialize, Serialize};
@@ -22,8 +20,6 @@ pub enum Action {
     Off,
     /// `Return`.
     Return(String),
-    /// `Panic`.
-    Panic(String),
     /// `Sleep`, in milliseconds.
     Sleep(u32),
     /// `Probability`.
@@ -74,9 +70,9 @@ pub enum Outcome {
     /// `Ok`.
     Passed,
     /// `Triggered`.
-    Triggered(String),
-    /// `Panic`.
-    Panicked(String),
+    Triggered,
+    /// Another error.
+    OtherError,
 }
 
 /// The kind of a partition.
@@ -133,38 +129,71 @@ pub enum Sent {
     Other,
 }
 
-/// A fault.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+/// Mirrors `FaultType`.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Fault {
-    /// `NetworkPartition` of these nodes.
-    NetworkPartition(Kind, Vec<Node>),
-    /// `NetworkLatency`, fixed, in microseconds.
-    NetworkLatency(u32, Vec<Node>),
+    /// `NetworkPartition`.
+    NetworkPartition(Kind),
+    /// `NetworkLatency` of an hour.
+    NetworkLatency,
     /// `NetworkDrop`, in percent.
-    NetworkDrop(u8, Vec<Node>),
-    /// `ClockSkew` in milliseconds.
-    ClockSkew(i64, Vec<Node>),
+    NetworkDrop(u8),
+    /// `ClockSkew`, in hours.
+    ClockSkew(u8),
     /// `ProcessCrash`.
     ProcessCrash,
     /// `ProcessPause`.
     ProcessPause,
     /// `DiskFull`.
     DiskFull,
-    /// `DiskSlow` in milliseconds.
-    DiskSlow(u32),
     /// `MemoryPressure`.
     MemoryPressure,
 }
 
+/// The number of a pair of nodes: pair `p` has the nodes `2p + 1` and `2p + 2`.
+pub type Pair = u8;
+
+/// The number of pairs that `run_watched` observes.
+pub const PAIRS: Pair = 3;
+
+/// The invariant through which `run_watched` observes the pairs. It always holds.
+pub const WATCH: &str = "watch";
+
+/// Mirrors `FaultTarget`.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Target {
+    /// `Node`, with the first node of a pair.
+    FirstOfPair(Pair),
+    /// `Nodes`, with both nodes of a pair.
+    BothOfPair(Pair),
+    /// `Random`, with a count of 1.
+    Random,
+}
+
+/// An effect of a fault on a pair.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Symptom {
+    /// `send` fails on some link among the pair's nodes and node 0.
+    LostMessages,
+    /// `get_latency` is long on some such link.
+    LongLatency,
+    /// The clock of the pair's first node is ahead.
+    SkewedClock,
+    /// The failpoint `fault<pair>` gives an error.
+    FailpointError,
+}
+
 /// Mirrors `FaultSpec`.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Injection {
-    /// The fault's ID.
-    pub id: String,
-    /// The fault's type and target.
+    /// The number in the fault's ID: fault 2 is called `fault2`.
+    pub id: u32,
+    /// The fault's type.
     pub fault: Fault,
+    /// The fault's target.
+    pub target: Target,
     /// The fault's duration, if it has one.
-    pub duration_ms: Option<u32>,
+    pub minutes: Option<u32>,
     /// The probability of the injection.
     pub percent: u8,
 }
@@ -172,14 +201,12 @@ pub struct Injection {
 /// A step of a scenario.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Plan {
-    /// `Wait`, in milliseconds.
+    /// `Wait`, in minutes.
     Wait(u32),
-    /// `Wait`, in nanoseconds.
-    WaitNanos(u64),
     /// `InjectFault`.
     InjectFault(Injection),
     /// `RemoveFault`.
-    RemoveFault(String),
+    RemoveFault(u32),
     /// `CheckInvariant`.
     CheckInvariant(String),
     /// `Action`.
@@ -207,8 +234,8 @@ pub enum EventKind {
     ScenarioStarted,
     /// `ScenarioCompleted`.
     ScenarioCompleted,
-    /// `StepExecuted` of an action. Those of other steps are unspecified and omitted.
-    StepExecuted,
+    /// `StepExecuted`, or a kind that the submission has added.
+    Other,
 }
 
 /// Mirrors `ChaosEvent`.
@@ -216,39 +243,8 @@ pub enum EventKind {
 pub struct Event {
     /// The event's type.
     pub kind: EventKind,
-    /// The name or ID that the event is about.
-    pub details: String,
-    /// The simulated time of the event.
-    pub at: Duration,
-}
-
-/// Mirrors `InvariantViolation`.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct ViolationFields {
-    /// The name that the invariant reports.
-    pub invariant: String,
-    /// The invariant's message.
-    pub message: String,
-    /// The invariant's further details.
-    pub context: BTreeMap<String, String>,
-}
-
-/// The result of several tasks that hit a failpoint at the same time.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub struct ConcurrentHits {
-    /// The number of tasks that got an error.
-    pub errors: u32,
-    /// The virtual time until the last task finished, in whole seconds.
-    pub seconds: u64,
-}
-
-/// The numbers of executed actions that a runner has recorded.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub struct ActionCounts {
-    /// The number in the run's report.
-    pub in_report: usize,
-    /// The number in `event_log`.
-    pub in_log: usize,
+    /// The first fault that the details name, if they name any.
+    pub fault: Option<u32>,
 }
 
 /// A clock reading compared with the expected range.
@@ -269,14 +265,12 @@ pub struct Report {
     pub name: String,
     /// The events.
     pub events: Vec<Event>,
-    /// The violations.
-    pub violations: Vec<ViolationFields>,
+    /// The names of the violated invariants.
+    pub violations: Vec<String>,
     /// Whether the run was a success.
     pub success: bool,
     /// The seed.
     pub seed: u64,
-    /// The simulated time elapsed.
-    pub duration: Duration,
 }
 
 /// A call that runs on a thread of its own.
@@ -286,8 +280,6 @@ pub enum Op {
     Check,
     /// Disables the failpoint `disk`.
     Disable,
-    /// Advances the clock by 1 ms.
-    Advance,
     /// Separates node 0 from this node for good.
     Separate(Node),
     /// Removes expired partitions.
@@ -299,9 +291,8 @@ pub enum Op {
 impl fmt::Display for Op {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Check => f.write_str("registry.check(\"disk\")"),
+            Self::Check => f.write_str("registry.maybe_fail(\"disk\")"),
             Self::Disable => f.write_str("registry.disable(\"disk\")"),
-            Self::Advance => f.write_str("clock.advance(Duration::from_millis(1))"),
             Self::Separate(node) => write!(f, "network.partition(/* n0 from n{node}, Bidirectional */)"),
             Self::HealExpired => f.write_str("network.heal_expired()"),
             Self::Send(node) => write!(f, "network.send(&n0, &n{node}, message)"),
@@ -316,26 +307,24 @@ runner::protocol! {
         fn register(name: String, action: Action, condition: Option<Condition>, count: Option<u32>) => "registry.register(Failpoint {{ name: {name:?}.into(), action: /* {action:?} */, condition: /* {condition:?} */, count: {count:?} }}).await;";
         /// Changes a failpoint's action.
         fn set(name: String, action: Action) => "registry.set({name:?}, /* {action:?} */).await;";
-        /// Sets failpoints that no other step names.
-        fn set_others(count: u16) => "/* for {count} other names */ registry.set(name, /* Return */).await;";
         /// Disables a failpoint.
         fn disable(name: String) => "registry.disable({name:?}).await;";
         /// Hits a failpoint with `check`.
         fn check(name: String) -> Outcome => "registry.check({name:?}).await";
+        /// Registers and hits a `Panic` action. Returns whether it panics or gives the error `Panic`.
+        fn hit_panic() -> bool => "registry.register(/* Panic */).await; registry.maybe_fail(name).await /* a panic, or Err(Panic)? */";
         /// Hits a failpoint with `maybe_fail`.
         fn maybe_fail(name: String) -> Outcome => "registry.maybe_fail({name:?}).await";
         /// Hits a failpoint. Returns the virtual milliseconds taken, or `None` if more than `most`.
-        fn time_check(name: String, most: u32) -> Option<u64> => "timeout(Duration::from_millis({most}), registry.check({name:?})).await /* elapsed ms */";
-        /// Sets and hits other failpoints while `sleeper` sleeps. Returns `None` if that blocks.
-        fn check_beside(sleeper: String, name: String) -> Option<Outcome> => "/* while a task awaits */ registry.check({sleeper:?}) /* run */ registry.set(\"unused\", Off).await; registry.check({name:?}).await";
+        fn time_check(name: String, most: u32) -> Option<u64> => "timeout(Duration::from_millis({most}), registry.maybe_fail({name:?})).await /* elapsed ms */";
+        /// Hits another failpoint while `sleeper` sleeps. Returns `None` if that blocks.
+        fn check_beside(sleeper: String, name: String) -> Option<Outcome> => "/* while a task awaits */ registry.maybe_fail({sleeper:?}) /* run */ registry.maybe_fail({name:?}).await";
         /// Hits a failpoint on a new thread with this name.
-        fn check_on(thread: Option<String>, name: String) -> Outcome => "/* on a thread named {thread:?} */ registry.check({name:?}).await";
+        fn check_on(thread: Option<String>, name: String) -> Outcome => "/* on a thread named {thread:?} */ registry.maybe_fail({name:?}).await";
         /// Hits a failpoint from concurrent tasks.
-        fn check_together(name: String, tasks: u8) -> ConcurrentHits => "/* {tasks} tasks at once */ registry.check({name:?}).await";
-        /// Lets real time pass.
-        fn pause() => "std::thread::sleep(Duration::from_millis(6));";
-        /// Lets real time and tokio's time pass, while the simulated clock stands still.
-        fn idle(millis: u32) => "std::thread::sleep(Duration::from_millis({millis})); tokio::time::sleep(Duration::from_millis({millis})).await; // the simulated clock stands still";
+        fn check_together(name: String, tasks: u8) -> u32 => "/* errors of {tasks} tasks at once */ registry.maybe_fail({name:?}).await";
+        /// Lets real time and tokio's time pass.
+        fn idle(millis: u32) => "std::thread::sleep(Duration::from_millis({millis})); tokio::time::sleep(Duration::from_millis({millis})).await;";
         /// Hits a failpoint repeatedly and counts the errors.
         fn count_errors(name: String, times: u16) -> u32 => "/* errors in {times} calls of */ registry.maybe_fail({name:?}).await";
         /// Returns the hit count.
@@ -345,20 +334,16 @@ runner::protocol! {
         /// Returns how often all callbacks together were called.
         fn callback_calls() -> u64 => "/* calls of all callbacks so far */ calls.load(Ordering::Relaxed)";
 
-        /// Replaces the network and the runner. `latency` and `jitter` are in microseconds.
+        /// Replaces the network, the clock and the runner. `latency` and `jitter` are in microseconds.
         fn new_network(seed: u64, loss: u8, latency: u32, jitter: u32) => "let network = NetworkSimulator::new(NetworkConfig {{ base_drop_rate: {loss} as f64 / 100.0, base_latency: Duration::from_micros({latency}), jitter: Duration::from_micros({jitter}), bandwidth: None }}, Some({seed}));";
         /// Adds a partition.
         fn partition(a: Vec<Node>, b: Vec<Node>, kind: Kind, life: Lifetime) => "network.partition(/* group_a: {a:?}, group_b: {b:?}, {kind:?}, duration: {life:?} */).await;";
-        /// Adds partitions between nodes that no other step names.
-        fn partition_others(count: u16) => "/* for {count} pairs of other nodes */ network.partition(/* Bidirectional */).await;";
         /// Removes all partitions.
         fn heal_all() => "network.heal_all().await;";
         /// Removes expired partitions.
         fn heal_expired() => "network.heal_expired().await;";
         /// Returns the blocked links `(from, to)` among nodes 0 to 4.
         fn blocked_links() -> Vec<(Node, Node)> => "/* all (from, to) with */ !network.can_communicate(&from, &to).await";
-        /// Returns whether a new partition of 900 ms stops blocking before its end.
-        fn heals_early() -> bool => "network.partition(/* n0 from n1, Bidirectional, for 900 ms */).await; network.heal_expired().await; network.can_communicate(&n0, &n1).await";
         /// Sends a message across the latest partition, whose lifetime is in milliseconds. Returns
         /// `None` if the host was so slow that the partition may have ended.
         fn send_before_expiry(from: Node, to: Node) -> Option<Sent> => "/* before the partition ends */ network.send(&\"n{from}\".into(), &\"n{to}\".into(), message).await";
@@ -366,60 +351,54 @@ runner::protocol! {
         fn add_latency(from: Option<Node>, to: Option<Node>, delay: Delay, percent: u8) => "network.add_latency(LatencyRule {{ from: /* {from:?} */, to: /* {to:?} */, latency: /* {delay:?} µs */, probability: {percent} as f64 / 100.0 }}).await;";
         /// Adds a loss rule.
         fn add_drop_rule(from: Option<Node>, to: Option<Node>, dropped: u8, corrupted: u8) => "network.add_drop_rule(DropRule {{ from: /* {from:?} */, to: /* {to:?} */, drop_rate: {dropped} as f64 / 100.0, corrupt_rate: {corrupted} as f64 / 100.0 }}).await;";
-        /// Adds loss rules for senders that no other step names.
-        fn drop_from_others(count: u16) => "/* for {count} other senders */ network.add_drop_rule(/* drop_rate: 1.0 */).await;";
         /// Draws latencies, in microseconds.
         fn latencies(from: Node, to: Node, times: u16) -> Vec<u64> => "/* {times} times */ network.get_latency(&\"n{from}\".into(), &\"n{to}\".into()).await";
         /// Sends messages.
         fn send(from: Node, to: Node, times: u16) -> Vec<Sent> => "/* {times} times */ network.send(&\"n{from}\".into(), &\"n{to}\".into(), message).await";
 
-        /// Advances the clock.
-        fn advance(nanos: u64) => "clock.advance(Duration::from_nanos({nanos})).await;";
-        /// Sleeps on the clock. Returns the time for which the task was suspended.
-        fn sleep(nanos: u64) -> Duration => "clock.sleep(Duration::from_nanos({nanos})).await /* time really waited */";
-        /// Reads the clock.
-        fn now() -> Duration => "clock.now().await";
+        /// Advances the clock, and compares the change of `now` with `millis`.
+        fn advance(millis: u32) -> Reading => "clock.advance(Duration::from_millis({millis})).await; clock.now().await";
+        /// Sleeps on the clock. Returns whether that much simulated or real time has passed.
+        fn sleep(millis: u32) -> bool => "clock.sleep(Duration::from_millis({millis})).await /* has that time passed? */";
+        /// Returns the whole hours on the clock since the first such step.
+        fn hours_passed() -> u64 => "clock.now().await /* hours since the first reading */";
+        /// Advances the clock by an hour on each of two threads.
+        fn race_advances(schedule: Schedule) -> Raced<()> => "race(|| clock.advance(HOUR), || clock.advance(HOUR))";
         /// Sets a node's skew.
         fn set_skew(node: Node, millis: i64) => "clock.set_clock_skew(&\"n{node}\".into(), {millis}).await;";
-        /// Reads a node's clock.
-        fn now_for_node(node: Node) -> Duration => "clock.now_for_node(&\"n{node}\".into()).await";
-        /// Compares a new clock that runs at `percent` of real time with readings of the real
-        /// clock.
-        fn read_scaled_clock(percent: u32) -> Reading => "ClockSimulator::new({percent}.0 / 100.0) /* after 8 real ms, advance(10 s) and sleep(10 s): now() and now_for_node() */";
+        /// Compares a node's clock with `now` plus `millis`.
+        fn compare_skew(node: Node, millis: i64) -> Reading => "clock.now_for_node(&\"n{node}\".into()).await /* compared with now() + {millis} ms */";
 
-        /// Replaces the runner.
-        fn configure(tracing: bool, invariants: bool) => "let runner = ChaosRunner::new(ChaosConfig {{ enable_tracing: {tracing}, check_invariants: {invariants}, .. }}, ..);";
+        /// Replaces the runner by a runner without `enable_tracing`.
+        fn turn_tracing_off() => "let runner = ChaosRunner::new(ChaosConfig {{ enable_tracing: false, .. }}, ..);";
+        /// Runs a simulated wait, and compares the change of `now` with `millis`.
+        fn wait_simulated(millis: u32) -> Reading => "runner.run(/* Wait({millis} ms) */).await; clock.now().await";
+        /// Runs a wait in `RealTime` mode. Returns whether the run took that long.
+        fn wait_in_real_time(millis: u32) -> bool => "/* in RealTime mode */ runner.run(/* Wait({millis} ms) */).await /* has it waited? */";
+        /// Runs a scenario. Returns the pairs that have `symptom` at each check of [`WATCH`].
+        fn run_watched(symptom: Symptom, plan: Vec<Plan>) -> Option<Vec<Vec<Pair>>> => "runner.run(/* {plan:?}, in minutes */).await? /* the pairs of nodes with {symptom:?} at each check */";
         /// Builds a scenario with `ScenarioBuilder` and runs it.
-        fn run_built(plan: Vec<Plan>) -> Option<Report> => "runner.run(ScenarioBuilder::new(\"built\") /* {plan:?} */ .build()).await?";
+        fn run_built(plan: Vec<Plan>) -> Option<Report> => "runner.run(ScenarioBuilder::new(\"scenario\") /* {plan:?} */ .build()).await?";
 
-        /// Registers an invariant that gives `answers` in order and then repeats the last. A
-        /// violation's message is the index of the call.
+        /// Registers an invariant that gives `answers` in order and then repeats the last.
         fn register_invariant(name: String, answers: Vec<bool>) => "runner.register_invariant({name:?}, /* holds on successive calls: {answers:?} */).await;";
-        /// Adds an invariant that blocks on a lock of tokio.
-        fn blocking_invariant(name: String, holds: bool) => "runner.register_invariant({name:?}, /* value.blocking_read(), {holds} */).await;";
         /// Checks all invariants.
-        fn check_all() -> Option<ViolationFields> => "runner.check_all_invariants().await";
+        fn check_all() -> bool => "runner.check_all_invariants().await.is_ok()";
         /// Runs a scenario.
-        fn run(name: String, plan: Vec<Plan>) -> Option<Report> => "runner.run(ChaosScenario {{ name: {name:?}.into(), steps: /* {plan:?} */ }}).await?";
-        /// Runs a scenario that removes a fault. Ignores its result, and a panic.
-        fn try_remove(id: String) => "let _ = runner.run(/* RemoveFault({id:?}) */).await; // may panic";
-        /// Runs an action many times. Returns how many of them the report and `event_log` list.
-        fn count_actions(times: u32) -> Option<ActionCounts> => "runner.run(/* Loop({times}, [Action]) */).await? /* actions in report.events and runner.event_log() */";
+        fn run(plan: Vec<Plan>) -> Option<Report> => "runner.run(ChaosScenario {{ name: \"scenario\".into(), steps: /* {plan:?} */ }}).await?";
         /// Runs a scenario on a new runner with this seed.
         fn run_seeded(seed: u64, plan: Vec<Plan>) -> Option<Report> => "/* a new runner with seed {seed} */ runner.run(/* {plan:?} */).await?";
-        /// Returns how long a scenario makes its caller wait, in milliseconds.
-        fn time_run(plan: Vec<Plan>) -> Option<u64> => "runner.run(/* {plan:?} */).await?; // waited, in ms";
-        /// Returns the events of all runs so far.
+        /// Returns the runner's log.
         fn event_log() -> Vec<Event> => "runner.event_log().await";
-        /// Builds a scenario and returns an indented outline of its steps.
-        fn build(plan: Vec<Plan>) -> Vec<String> => "ScenarioBuilder::new(\"built\") /* {plan:?} */ .build().steps";
+        /// Builds a scenario and returns an outline of its steps.
+        fn build(plan: Vec<Plan>) -> Vec<String> => "ScenarioBuilder::new(\"scenario\") /* {plan:?} */ .build().steps";
         /// Runs two calls on two threads. Returns whether each gave an error.
         fn race(a: Op, b: Op, schedule: Schedule) -> Raced<bool> => "race(|| {a}, || {b}) /* is_err() of each */";
     }
     setup = |script| runner::default_setup(script, &[
         "let registry = FailpointRegistry::new();",
         "let network = NetworkSimulator::new(/* no loss, latency or jitter */, Some(1));",
-        "let clock = ClockSimulator::new(0.0);",
+        "let clock = ClockSimulator::new(1.0);",
         "let runner = ChaosRunner::new(/* seed 1, Simulated, tracing and invariants on */, network, clock, registry);",
     ]);
 }

@@ -1,6 +1,6 @@
 //! The workloads of the cost budgets: the framework's overhead when no fault is active.
 
-use ex10::{FailpointAction, FailpointRegistry, NetworkConfig, NetworkSimulator};
+use ex10::{Failpoint, FailpointAction, FailpointRegistry, NetworkConfig, NetworkSimulator};
 use runner::Work;
 use runner::aio::{Flavor, Runtime};
 use std::time::Duration;
@@ -10,19 +10,24 @@ runner::workloads! { failpoint_off, plain_send }
 /// Calls per operation, to amortise the cost of entering the runtime.
 const BATCH: usize = 256;
 
+fn failing(name: String) -> Failpoint {
+    Failpoint {
+        name,
+        action: FailpointAction::Return("error".to_owned()),
+        condition: None,
+        count: None,
+    }
+}
+
 /// Hits a disabled failpoint among `size` others.
 fn failpoint_off(size: usize) -> Work {
     let runtime = Runtime::new(Flavor::CurrentThread);
     let registry = FailpointRegistry::new();
     runtime.block_on(async {
         for number in 0..size {
-            registry
-                .set(&format!("point::{number}"), FailpointAction::Return("error".to_owned()))
-                .await;
+            registry.register(failing(format!("point::{number}"))).await;
         }
-        registry
-            .set("point::off", FailpointAction::Return("error".to_owned()))
-            .await;
+        registry.register(failing("point::off".to_owned())).await;
 
         // A registry that ignores its failpoints would be quick too.
         let enabled_hit = registry.maybe_fail("point::off").await;

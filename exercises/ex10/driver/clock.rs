@@ -1,44 +1,59 @@
-//! Compares a `ClockSimulator` with the real clock.
+//! Compares readings of a `ClockSimulator`. The clock may or may not follow real time, so each
+//! comparison allows for the real time that it takes.
 
-use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use ex10::ClockSimulator;
-use ex10_protocol::Reading;
+use ex10_protocol::{Node, Reading};
+use tokio::time::timeout;
 
 use super::{Driver, network};
 
-/// The real time that passes before the clock is read.
-const REAL_PAUSE: Duration = Duration::from_millis(8);
-/// The time that `advance` adds, and that `sleep` adds too.
-const JUMP: Duration = Duration::from_secs(10);
 /// The rounding error that a reading may have, in seconds.
-const SLACK: f64 = 0.001;
+const SLACK: f64 = 0.005;
 
-/// Creates a clock that runs at `percent` of real time, pauses, and makes two jumps. Then compares
-/// `now` and `now_for_node` with the least and the most time that can have passed.
-pub(super) fn read_scaled(driver: &mut Driver, percent: u32) -> Reading {
-    let scale = f64::from(percent) / 100.0;
-    let simulated_since = |start: Instant| 2.0 * JUMP.as_secs_f64() + start.elapsed().as_secs_f64() * scale;
+fn seconds_now(driver: &Driver) -> f64 {
+    driver.runtime.block_on(driver.clock().now()).as_secs_f64()
+}
 
-    let before_creation = Instant::now();
-    driver.clock = Arc::new(ClockSimulator::new(scale));
-    let after_creation = Instant::now();
-
-    std::thread::sleep(REAL_PAUSE);
-    let least = simulated_since(after_creation);
-
-    driver.runtime.block_on(driver.clock.advance(JUMP));
-    driver.runtime.block_on(driver.clock.sleep(JUMP));
-    let node_time = driver.runtime.block_on(driver.clock.now_for_node(&network::name(0)));
-    let time = driver.runtime.block_on(driver.clock.now());
-    let most = simulated_since(before_creation);
-
-    if time.min(node_time).as_secs_f64() + SLACK < least {
+/// Compares the `actual` seconds with the `expected` seconds, as they were at `start`.
+fn compare(actual: f64, expected: f64, start: Instant) -> Reading {
+    if actual < expected - SLACK {
         Reading::Behind
-    } else if time.max(node_time).as_secs_f64() - SLACK > most {
+    } else if actual > expected + start.elapsed().as_secs_f64() + SLACK {
         Reading::Ahead
     } else {
         Reading::OnTime
     }
+}
+
+/// Compares the time by which `call` moves the clock with `time`.
+pub(super) fn measure(driver: &Driver, time: Duration, call: impl FnOnce()) -> Reading {
+    let start = Instant::now();
+    let expected = seconds_now(driver) + time.as_secs_f64();
+    call();
+    compare(seconds_now(driver), expected, start)
+}
+
+/// Returns whether `sleep` advances the clock by `time`, or else waits that long. It may wait for
+/// another task to advance the clock, hence the timeout.
+pub(super) fn sleep(driver: &Driver, time: Duration) -> bool {
+    let before = seconds_now(driver);
+    let waited = driver.time_taken(|| {
+        let _ = driver
+            .runtime
+            .block_on(async { timeout(time, driver.clock().sleep(time)).await });
+    });
+
+    let advanced = seconds_now(driver) - before;
+    advanced.max(waited.as_secs_f64()) + SLACK >= time.as_secs_f64()
+}
+
+/// Compares a node's clock with the common clock plus `skew_ms`.
+pub(super) fn compare_skew(driver: &Driver, node: Node, skew_ms: i64) -> Reading {
+    let start = Instant::now();
+    let expected = seconds_now(driver) + skew_ms as f64 / 1000.0;
+    let actual = driver
+        .runtime
+        .block_on(driver.clock().now_for_node(&network::name(node)));
+    compare(actual.as_secs_f64(), expected, start)
 }

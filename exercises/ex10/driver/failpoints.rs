@@ -1,11 +1,13 @@
 //! Calls to `FailpointRegistry`.
 
-use super::{Driver, millis, probability, whole_millis};
+use super::{Driver, HOUR, millis, probability, whole_millis};
 use ex10::{Failpoint, FailpointAction, FailpointCondition, FailpointError};
-use ex10_protocol::{Action, ConcurrentHits, Condition, Outcome, Window};
+use ex10_protocol::{Action, Condition, Outcome, Window};
+use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
+use tokio::task::LocalSet;
 use tokio::time::timeout;
 
 /// Converts `action` to the submission's type. Each callback counts its calls in `calls`.
@@ -14,7 +16,6 @@ pub(super) fn convert_action(calls: &Arc<AtomicU64>, action: Action) -> Failpoin
     match action {
         Action::Off => FailpointAction::Off,
         Action::Return(message) => FailpointAction::Return(message),
-        Action::Panic(message) => FailpointAction::Panic(message),
         Action::Sleep(time) => FailpointAction::Sleep(millis(time)),
         Action::Probability(percent, inner) => FailpointAction::Probability {
             percent,
@@ -63,8 +64,6 @@ fn convert_condition(condition: Condition) -> FailpointCondition {
 
 /// Places `window` on the real clock, relative to the present.
 fn real_times(window: Window) -> std::ops::Range<Instant> {
-    const HOUR: Duration = Duration::from_secs(3600);
-
     let now = Instant::now();
     let soon = now + Duration::from_millis(3);
     let past = now.checked_sub(Duration::from_millis(50)).unwrap_or(now);
@@ -80,8 +79,8 @@ fn real_times(window: Window) -> std::ops::Range<Instant> {
 pub(super) fn outcome(answer: Result<(), FailpointError>) -> Outcome {
     match answer {
         Ok(()) => Outcome::Passed,
-        Err(FailpointError::Triggered(message)) => Outcome::Triggered(message),
-        Err(FailpointError::Panic(message)) => Outcome::Panicked(message),
+        Err(FailpointError::Triggered(_)) => Outcome::Triggered,
+        Err(_) => Outcome::OtherError,
     }
 }
 
@@ -105,7 +104,7 @@ pub(super) fn register(
 pub(super) fn time_check(driver: &Driver, name: &str, timeout_ms: u32) -> Option<u64> {
     driver.runtime.block_on(async {
         let started = tokio::time::Instant::now();
-        let hit = timeout(millis(timeout_ms), driver.registry.check(name)).await;
+        let hit = timeout(millis(timeout_ms), driver.registry.maybe_fail(name)).await;
         hit.is_ok().then(|| whole_millis(started.elapsed()))
     })
 }
@@ -115,14 +114,10 @@ pub(super) fn time_check(driver: &Driver, name: &str, timeout_ms: u32) -> Option
 pub(super) fn check_beside(driver: &Driver, sleeper: String, name: &str) -> Option<Outcome> {
     let registry = Arc::clone(&driver.registry);
     driver.runtime.block_on(async {
-        let sleeping_task = runner::task::spawn(async move { registry.check(&sleeper).await.is_ok() });
+        let sleeping_task = runner::task::spawn(async move { registry.maybe_fail(&sleeper).await.is_ok() });
         tokio::task::yield_now().await;
 
-        let other_calls = async {
-            driver.registry.set("unused", FailpointAction::Off).await;
-            driver.registry.check(name).await
-        };
-        let answer = timeout(Duration::from_secs(1), other_calls).await;
+        let answer = timeout(Duration::from_secs(1), driver.registry.maybe_fail(name)).await;
 
         sleeping_task.abort();
         answer.ok().map(outcome)
@@ -148,32 +143,46 @@ pub(super) fn check_on(driver: &Driver, thread_name: Option<String>, name: Strin
     }
 
     let registry = Arc::clone(&driver.registry);
-    let thread = builder.spawn(move || runner::block_on(registry.check(&name)));
+    let thread = builder.spawn(move || runner::block_on(registry.maybe_fail(&name)));
     match thread.expect("a thread starts").join() {
         Ok(answer) => outcome(answer),
         Err(panic) => std::panic::resume_unwind(panic),
     }
 }
 
-/// Hits a failpoint once from each of `task_count` tasks, and waits for all the tasks.
-pub(super) fn check_together(driver: &Driver, name: &str, task_count: u8) -> ConcurrentHits {
-    driver.runtime.block_on(async {
-        let started = tokio::time::Instant::now();
+/// Hits a failpoint once from each of `task_count` tasks, and returns the number of errors. The
+/// tasks are local, so their futures need not be `Send`.
+pub(super) fn check_together(driver: &Driver, name: &str, task_count: u8) -> u32 {
+    let local_set = LocalSet::new();
+    let mut tasks = Vec::new();
+    for _ in 0..task_count {
+        let registry = Arc::clone(&driver.registry);
+        let name = name.to_owned();
+        tasks.push(local_set.spawn_local(async move { registry.maybe_fail(&name).await.is_err() }));
+    }
 
-        let mut tasks = Vec::new();
-        for _ in 0..task_count {
-            let registry = Arc::clone(&driver.registry);
-            let name = name.to_owned();
-            tasks.push(runner::task::spawn(async move { registry.check(&name).await.is_err() }));
-        }
-
+    driver.runtime.block_on(local_set.run_until(async {
         let mut errors = 0;
         for task in tasks {
-            errors += u32::from(task.await.expect("`check` should not panic"));
+            errors += u32::from(task.await.expect("`maybe_fail` should not panic"));
         }
-        ConcurrentHits {
-            errors,
-            seconds: started.elapsed().as_secs(),
-        }
-    })
+        errors
+    }))
+}
+
+/// Returns whether the action `Panic` panics or gives the error `Panic`.
+pub(super) fn hit_panic(driver: &Driver) -> bool {
+    let failpoint = Failpoint {
+        name: "crash".to_owned(),
+        action: FailpointAction::Panic("crash".to_owned()),
+        condition: None,
+        count: None,
+    };
+    driver.runtime.block_on(driver.registry.register(failpoint));
+
+    let hit = || driver.runtime.block_on(driver.registry.maybe_fail("crash"));
+    matches!(
+        catch_unwind(AssertUnwindSafe(hit)),
+        Err(_) | Ok(Err(FailpointError::Panic(_)))
+    )
 }

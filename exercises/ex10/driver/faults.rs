@@ -1,8 +1,8 @@
 //! Conversions between plans and the steps of a scenario.
 
-use super::{millis, network, probability};
-use ex10::{ChaosStep, FaultSpec, FaultTarget, FaultType};
-use ex10_protocol::{Delay, Fault, Injection, Node, Plan};
+use super::{HOUR, network, probability};
+use ex10::{ChaosStep, FaultSpec, FaultTarget, FaultType, LatencyConfig};
+use ex10_protocol::{Fault, Injection, Pair, Plan, Target};
 use std::time::Duration;
 
 /// The size of a `MemoryPressure`, which has no effect of its own.
@@ -10,39 +10,43 @@ const PRESSURE_BYTES: u32 = 1 << 20;
 
 fn fault_type(fault: &Fault) -> FaultType {
     match *fault {
-        Fault::NetworkPartition(kind, _) => FaultType::NetworkPartition(network::partition_type(kind)),
-        Fault::NetworkLatency(micros, _) => FaultType::NetworkLatency(network::latency(Delay::Fixed(micros))),
-        Fault::NetworkDrop(percent, _) => FaultType::NetworkDrop(probability(percent)),
-        Fault::ClockSkew(skew_ms, _) => FaultType::ClockSkew(skew_ms),
+        Fault::NetworkPartition(kind) => FaultType::NetworkPartition(network::partition_type(kind)),
+        Fault::NetworkLatency => FaultType::NetworkLatency(LatencyConfig::Fixed(HOUR)),
+        Fault::NetworkDrop(percent) => FaultType::NetworkDrop(probability(percent)),
+        Fault::ClockSkew(hours) => FaultType::ClockSkew(i64::from(hours) * HOUR.as_millis() as i64),
         Fault::ProcessCrash => FaultType::ProcessCrash,
         Fault::ProcessPause => FaultType::ProcessPause,
         Fault::DiskFull => FaultType::DiskFull,
-        Fault::DiskSlow(time) => FaultType::DiskSlow(millis(time)),
         Fault::MemoryPressure => FaultType::MemoryPressure(PRESSURE_BYTES as _),
     }
 }
 
-/// Returns the nodes that `fault` names as a target. A fault that names no node targets node 0.
-fn target(fault: &Fault) -> FaultTarget {
-    let list = |nodes: &[Node]| FaultTarget::Nodes(nodes.iter().copied().map(network::name).collect());
-    match fault {
-        Fault::NetworkPartition(_, nodes) => list(nodes),
-        Fault::NetworkLatency(_, nodes) | Fault::NetworkDrop(_, nodes) | Fault::ClockSkew(_, nodes) => {
-            match nodes[..] {
-                [node] => FaultTarget::Node(network::name(node)),
-                _ => list(nodes),
-            }
-        }
-        _ => FaultTarget::Node(network::name(0)),
+pub(super) fn name(id: u32) -> String {
+    format!("fault{id}")
+}
+
+pub(super) fn minutes(count: u32) -> Duration {
+    Duration::from_secs(60) * count
+}
+
+pub(super) fn nodes_of(pair: Pair) -> [String; 2] {
+    [2 * pair + 1, 2 * pair + 2].map(network::name)
+}
+
+fn target(target: Target) -> FaultTarget {
+    match target {
+        Target::FirstOfPair(pair) => FaultTarget::Node(nodes_of(pair)[0].clone()),
+        Target::BothOfPair(pair) => FaultTarget::Nodes(nodes_of(pair).to_vec()),
+        Target::Random => FaultTarget::Random { count: 1 },
     }
 }
 
 pub(super) fn spec(injection: Injection) -> FaultSpec {
     FaultSpec {
-        id: injection.id,
+        id: name(injection.id),
         fault_type: fault_type(&injection.fault),
-        target: target(&injection.fault),
-        duration: injection.duration_ms.map(millis),
+        target: target(injection.target),
+        duration: injection.minutes.map(minutes),
         probability: probability(injection.percent),
     }
 }
@@ -54,10 +58,9 @@ pub(super) fn steps(plan: Vec<Plan>) -> Vec<ChaosStep> {
 /// Converts one step of a plan, with the steps nested in it, to the submission's type.
 fn step(plan: Plan) -> ChaosStep {
     match plan {
-        Plan::Wait(time) => ChaosStep::Wait(millis(time)),
-        Plan::WaitNanos(nanos) => ChaosStep::Wait(Duration::from_nanos(nanos)),
+        Plan::Wait(time) => ChaosStep::Wait(minutes(time)),
         Plan::InjectFault(injection) => ChaosStep::InjectFault(spec(injection)),
-        Plan::RemoveFault(id) => ChaosStep::RemoveFault(id),
+        Plan::RemoveFault(id) => ChaosStep::RemoveFault(name(id)),
         Plan::CheckInvariant(name) => ChaosStep::CheckInvariant(name),
         Plan::Action(name) => ChaosStep::Action(name),
         Plan::If(condition, then, else_) => ChaosStep::If {

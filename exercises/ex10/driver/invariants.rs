@@ -1,13 +1,9 @@
 //! The invariants that scripts register with the runner.
 
 use std::collections::HashMap;
-use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use ex10::{Invariant, InvariantViolation};
-use ex10_protocol::ViolationFields;
-use runner::collections::to_btree_map;
-use tokio::sync::RwLock;
 
 use super::Driver;
 
@@ -35,43 +31,12 @@ impl Invariant for Scripted {
     }
 }
 
-/// An invariant that blocks on a tokio lock.
-struct Blocking {
-    name: String,
-    holds: Arc<RwLock<bool>>,
-}
-
-impl Invariant for Blocking {
-    fn check(&self) -> Result<(), InvariantViolation> {
-        if *self.holds.blocking_read() {
-            Ok(())
-        } else {
-            Err(violation(&self.name, "blocked".to_owned()))
-        }
-    }
-
-    fn name(&self) -> &str {
-        &self.name
-    }
-}
-
 /// Returns the violation that the invariant `name` reports.
 fn violation(name: &str, message: String) -> InvariantViolation {
-    // The invariant "one" reports another name than its registered name. This exposes a runner that
-    // builds its own violations.
-    let suffix = if name == "one" { "/rule" } else { "" };
     InvariantViolation {
-        invariant: format!("{name}{suffix}"),
+        invariant: name.to_owned(),
         message,
         context: HashMap::from([("node".to_owned(), "n1".to_owned())]),
-    }
-}
-
-pub(super) fn fields(violation: InvariantViolation) -> ViolationFields {
-    ViolationFields {
-        invariant: violation.invariant,
-        message: violation.message,
-        context: to_btree_map(violation.context),
     }
 }
 
@@ -92,16 +57,4 @@ pub(super) fn register_scripted(driver: &Driver, name: String, answers: Vec<bool
     driver
         .runtime
         .block_on(driver.runner().register_invariant(&name, scripted));
-}
-
-/// Registers an invariant that blocks its thread, which panics on a thread of the runtime.
-pub(super) fn register_blocking(driver: &Driver, name: String, holds: bool) {
-    require_violation_type();
-    let blocking = Blocking {
-        name: name.clone(),
-        holds: Arc::new(RwLock::new(holds)),
-    };
-    driver
-        .runtime
-        .block_on(driver.runner().register_invariant(&name, blocking));
 }

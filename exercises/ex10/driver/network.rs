@@ -66,16 +66,6 @@ pub(super) fn partition(group_a: Vec<Node>, group_b: Vec<Node>, kind: Kind, life
     }
 }
 
-/// Adds `count` partitions, each between two nodes that no other step names.
-pub(super) fn partition_others(driver: &Driver, count: u16) {
-    for number in 0..count {
-        let mut other = partition(Vec::new(), Vec::new(), Kind::Bidirectional, Lifetime::Forever);
-        other.group_a.extend([format!("a{number}")]);
-        other.group_b.extend([format!("b{number}")]);
-        driver.runtime.block_on(driver.network.partition(other));
-    }
-}
-
 /// Returns the links `(from, to)` between the first nodes for which `can_communicate` is false.
 pub(super) fn blocked_links(driver: &Driver) -> Vec<(Node, Node)> {
     driver.runtime.block_on(async {
@@ -128,19 +118,6 @@ pub(super) fn add_drop_rule(driver: &Driver, from: Option<Node>, to: Option<Node
         corrupt_rate: probability(corrupted),
     };
     driver.runtime.block_on(driver.network.add_drop_rule(rule));
-}
-
-/// Adds `count` rules of certain loss, each for a sender that no other step names.
-pub(super) fn drop_from_others(driver: &Driver, count: u16) {
-    for number in 0..count {
-        let rule = DropRule {
-            from: Some(format!("a{number}")),
-            to: None,
-            drop_rate: 1.0,
-            corrupt_rate: 0.0,
-        };
-        driver.runtime.block_on(driver.network.add_drop_rule(rule));
-    }
 }
 
 /// Draws `times` latencies of a link, in whole microseconds.

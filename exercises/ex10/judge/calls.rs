@@ -2,13 +2,10 @@
 
 use ex10_protocol::{Action, Condition, Delay, Kind, Lifetime, Node, Step, steps::*};
 
-use crate::judge::{CERTAIN, MANY};
+use crate::judge::CERTAIN;
 
 /// The failpoint of fixed scripts and races.
 pub const POINT: &str = "disk";
-
-/// Enough hits to use up a count of [`PAST_U8`](crate::judge::PAST_U8).
-pub const LONG_RUN: u16 = 260;
 
 /// A callback that never fails.
 pub const QUIET_CALLBACK: Action = Action::Callback(0);
@@ -35,23 +32,9 @@ pub fn separate(node: Node, other: Node, life: Lifetime) -> Step {
     partition(vec![node], vec![other], Kind::Bidirectional, life)
 }
 
-/// Separates a group of many nodes from one more node, and sends from the group's last node.
-pub fn send_from_a_large_group() -> Vec<Step> {
-    let large_group = Vec::from_iter(0..MANY);
-    vec![
-        partition(large_group, vec![MANY], Kind::Bidirectional, Lifetime::Forever),
-        send_one(MANY - 1, MANY),
-    ]
-}
-
 /// Adds a rule that loses every matching message. `None` matches any node.
 pub fn drop_all(from: Option<Node>, to: Option<Node>) -> Step {
     add_drop_rule(from, to, CERTAIN, 0)
-}
-
-/// Adds a loss rule that neither loses nor corrupts a message.
-pub fn drop_none(from: Option<Node>, to: Option<Node>) -> Step {
-    add_drop_rule(from, to, 0, 0)
 }
 
 /// Adds a rule that delays every matching message by `micros`.

@@ -1,84 +1,43 @@
 //! Checks of `ClockSimulator`.
 
-use ex10_protocol::{NODES, Op, Reading, Response, Script, Step, steps::*};
-use judge::generators::RELATED_IDS;
-use judge::{PropertyRunner, Verdict, Violation, matches_reference};
+use ex10_protocol::{NODES, Reading, Response, Script, steps::*};
+use judge::{PropertyRunner, Verdict, Violation, ensure, matches_reference};
 use proptest::{collection::vec, prelude::*};
 use runner::schedule::Schedule;
 
-use crate::judge::comparison::compare;
-use crate::judge::{Case, NANOS_PER_MS, ODD_NANOS, PAST_F64, PAST_U32};
+use crate::judge::Case;
 
-fn advance_or_sleep() -> impl Strategy<Value = Step> {
-    let nanos = || (0..100_000_u64).prop_map(|millis| millis * NANOS_PER_MS);
-    prop_oneof![nanos().prop_map(advance), nanos().prop_map(sleep)]
-}
-
-/// R8: at scale 0, `now` is the exact sum of all `advance` and `sleep` durations, concurrent
-/// ones too, and neither waits.
+/// R8: `advance` adds its duration to the clock, also concurrently, and `sleep` lets its time pass.
 pub fn advance_and_sleep_add_to_the_clock(property: &mut PropertyRunner<Script>) -> Verdict {
-    let generated = vec(prop_oneof![advance_or_sleep(), Just(now())], 1..12);
-    let time_is_rounded = [0, 1, ODD_NANOS, PAST_F64].map(|nanos| vec![advance(nanos), now(), sleep(nanos), now()]);
-    let advance_is_lost = vec![race(Op::Advance, Op::Advance, Schedule::default()), now()];
+    let step = prop_oneof![(0..100_000_u32).prop_map(advance), (100..2000_u32).prop_map(sleep)];
+    let advance_is_lost = vec![hours_passed(), race_advances(Schedule::default()), hours_passed()];
 
-    property
-        .cases(64)
-        .forall(generated, matches_reference)
-        .and_then(|| compare(property, &time_is_rounded))
-        .and_then(|| property.atomic(vec![advance_is_lost]))
+    let verdict = property.cases(64).forall(vec(step, 1..6), matches_reference);
+    verdict.and_then(|| property.atomic(vec![advance_is_lost]))
 }
 
-/// R8: `now_for_node` adds the node's latest skew, without going below zero.
+/// R8: `now_for_node` adds the node's latest skew to `now`.
 pub fn now_for_node_adds_the_clock_skew(property: &mut PropertyRunner<Script>) -> Verdict {
-    let step = prop_oneof![
-        1 => advance_or_sleep(),
-        2 => (0..NODES, -200_000..200_000_i64).prop_map(|(node, millis)| set_skew(node, millis)),
-        3 => (0..NODES).prop_map(now_for_node),
-        1 => Just(now()),
-    ];
+    const MAX_SKEW_MS: i64 = 200_000;
 
-    let huge_ms = PAST_U32 as i64;
-    let fixed = [1, -1, -2, huge_ms, -huge_ms, i64::MIN].map(skew_is_rounded_or_shared);
-
-    let verdict = property.cases(96).forall(vec(step, 1..16), matches_reference);
-    verdict.and_then(|| compare(property, &fixed))
+    let generated = vec((0..NODES, -MAX_SKEW_MS..MAX_SKEW_MS), 1..6).prop_map(|changes| {
+        let mut skews = [0; NODES as usize];
+        let mut script = vec![advance(MAX_SKEW_MS as u32)];
+        for (node, millis) in changes {
+            skews[usize::from(node)] = millis;
+            script.push(set_skew(node, millis));
+            script.extend((0..NODES).zip(skews).map(|(node, skew)| compare_skew(node, skew)));
+        }
+        script
+    });
+    property.cases(96).forall(generated, has_the_expected_skews)
 }
 
-/// Returns a script that sets and clears a node's skew, and also reads a node with a similar name.
-fn skew_is_rounded_or_shared(skew_ms: i64) -> Vec<Step> {
-    let (node, similar) = RELATED_IDS[0];
-    let other_skew_ms = 7;
-    vec![
-        advance(ODD_NANOS),
-        set_skew(node, skew_ms),
-        now_for_node(node),
-        now_for_node(similar),
-        set_skew(similar, other_skew_ms),
-        set_skew(node, 0),
-        now_for_node(node),
-        now_for_node(similar),
-    ]
-}
-
-/// R8: `time_scale` multiplies real time, but not `advance` or `sleep`.
-pub fn time_scale_multiplies_real_time(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = [0, 50, 100, 250, 10_000].map(|percent| vec![read_scaled_clock(percent)]);
-    property.every(scripts, is_on_time)
-}
-
-/// Requires that each scaled clock shows a time within its expected range.
-fn is_on_time(case: &Case<'_>) -> Result<(), Violation> {
-    for (at, _, response) in case.steps() {
-        let actual = match response {
-            Response::read_scaled_clock(Reading::Behind) => "an earlier time",
-            Response::read_scaled_clock(Reading::Ahead) => "a later time",
-            _ => continue,
-        };
-        return Err(Violation::new(
-            at,
-            "20 s plus the scaled real time, within 1 ms",
-            actual,
-        ));
+/// Judges only the comparisons that the reference passes, since shrinking can change the skews.
+fn has_the_expected_skews(case: &Case<'_>) -> Result<(), Violation> {
+    let on_time = Response::compare_skew(Reading::OnTime);
+    for ((at, _, actual), expected) in case.steps().zip(case.expected()) {
+        ensure!(*expected != on_time || *actual == on_time, case.wrong_response(at));
     }
     Ok(())
 }

@@ -54,3 +54,9 @@ pub fn same_arrivals(case: &Case<'_>) -> Result<(), Violation> {
         format!("{arrivals} of {} messages arrive", results.len())
     })
 }
+
+/// Returns whether `whole` has the items of `part` in order, possibly among other items.
+pub fn is_subsequence<T: PartialEq>(part: &[T], whole: &[T]) -> bool {
+    let mut rest = whole.iter();
+    part.iter().all(|item| rest.any(|candidate| candidate == item))
+}

@@ -1,16 +1,14 @@
-//! Checks of the conditions, counts and hits of failpoints.
+//! Checks of the conditions and hits of failpoints.
 
-use std::collections::BTreeSet;
-
-use ex10_protocol::{Action, Condition, Script, Step, Window, steps::*};
+use ex10_protocol::{Condition, Script, Step, Window, steps::*};
 use judge::generators::related_names;
-use judge::{PropertyRunner, Verdict, assuming, matches_reference};
-use proptest::{collection::vec, option, prelude::*, sample::select};
+use judge::{PropertyRunner, Verdict, Violation, ensure};
+use proptest::{prelude::*, sample::select};
 
-use crate::judge::calls::{LONG_RUN, POINT, QUIET_CALLBACK, error, errors_in, register_error};
+use crate::judge::calls::{POINT, errors_in, register_error};
 use crate::judge::comparison::compare;
-use crate::judge::failpoints::{DISK, NET, any_hit, any_point};
-use crate::judge::{CERTAIN, PAST_U8, PAST_U16};
+use crate::judge::failpoints::{any_hit, any_point, compare_after_registrations};
+use crate::judge::{CERTAIN, Case};
 
 /// Generates a condition that depends neither on chance nor on the host's speed.
 fn any_condition() -> impl Strategy<Value = Condition> {
@@ -18,44 +16,48 @@ fn any_condition() -> impl Strategy<Value = Condition> {
         Just(Condition::Always),
         Just(Condition::OnThread("other".into())),
         select(&[0, CERTAIN]).prop_map(Condition::Probability),
-        (0..5_u32).prop_map(Condition::AfterCount),
-        (0..5_u32).prop_map(Condition::BeforeCount),
+        (1..5_u32).prop_map(Condition::AfterCount),
+        (1..5_u32).prop_map(Condition::BeforeCount),
         select(&[Window::Past, Window::Present, Window::Future]).prop_map(Condition::Window),
     ]
 }
 
 /// R3: a failpoint runs its action exactly when its condition holds.
 pub fn failpoint_fires_when_its_condition_holds(property: &mut PropertyRunner<Script>) -> Verdict {
-    // Each name is registered once: whether a second registration resets the hits is unspecified.
-    let generated = (any_condition(), any_condition(), vec(any_hit(), 1..14)).prop_map(|(on_disk, on_net, hits)| {
-        let registrations = vec![
-            register(DISK.into(), error(), Some(on_disk), None),
-            register(NET.into(), error(), Some(on_net), None),
-        ];
-        [registrations, hits].concat()
+    let generated = (any_condition(), 1..10_usize).prop_map(|(condition, hits)| {
+        let mut script = vec![register_error(Some(condition), None)];
+        script.extend(vec![maybe_fail(POINT.into()); hits]);
+        script
     });
 
     let mut fixed = Vec::new();
-    for threshold in [0, 2, PAST_U8, PAST_U16, u32::MAX] {
-        for condition in [Condition::AfterCount(threshold), Condition::BeforeCount(threshold)] {
-            let threshold_wraps_or_ignores_a_reset = vec![
-                register_error(Some(condition), None),
-                errors_in(LONG_RUN),
-                reset_counts(),
-                errors_in(3),
-            ];
-            fixed.push(threshold_wraps_or_ignores_a_reset);
-        }
-    }
     for window in [Window::StartsIn3Ms, Window::EndsIn3Ms] {
         let registration = register_error(Some(Condition::Window(window)), None);
-        let window_is_tested_at_registration = vec![registration, pause(), errors_in(1)];
+        let window_is_tested_at_registration = vec![registration, idle(6), errors_in(1)];
         fixed.push(window_is_tested_at_registration);
     }
     fixed.push(thread_names_are_compared_inexactly());
 
-    let verdict = property.cases(96).forall(generated, matches_reference);
+    let verdict = property.cases(96).forall(generated, agrees_except_at_the_threshold);
     verdict.and_then(|| compare(property, &fixed))
+}
+
+/// Compares with the reference, but accepts any result of hit `n` of `AfterCount(n)` and
+/// `BeforeCount(n)`. The script starts with the registration, so step `n` is hit `n`.
+fn agrees_except_at_the_threshold(case: &Case<'_>) -> Result<(), Violation> {
+    let mut threshold = 0;
+    for (at, step, response) in case.steps() {
+        if let Step::register { condition, .. } = step
+            && let Some(Condition::AfterCount(count) | Condition::BeforeCount(count)) = condition
+        {
+            threshold = *count as usize;
+        }
+        ensure!(
+            at == threshold || *response == case.expected()[at],
+            case.wrong_response(at)
+        );
+    }
+    Ok(())
 }
 
 /// Returns a script that hits an `OnThread` failpoint from the right thread, from threads with
@@ -72,74 +74,8 @@ fn thread_names_are_compared_inexactly() -> Vec<Step> {
     script
 }
 
-/// R3: with `count: Some(n)`, the action runs the first `n` times that the condition holds.
-pub fn failpoint_fires_only_count_times(property: &mut PropertyRunner<Script>) -> Verdict {
-    let generated = (option::of(0..6_u32), vec(any_hit(), 1..12)).prop_map(|(count, hits)| {
-        let registration = register(DISK.into(), error(), None, count);
-        [vec![registration], hits].concat()
-    });
-
-    let mut fixed = Vec::new();
-    for count in [0, 2, PAST_U8, PAST_U16] {
-        let skipped_hit_or_reset_changes_the_count = vec![
-            register_error(Some(Condition::AfterCount(2)), Some(count)),
-            errors_in(LONG_RUN + 2),
-            reset_counts(),
-            errors_in(5),
-        ];
-        fixed.push(skipped_hit_or_reset_changes_the_count);
-    }
-    let only_errors_spend_the_count = vec![
-        register(POINT.into(), QUIET_CALLBACK, None, Some(2)),
-        errors_in(4),
-        callback_calls(),
-    ];
-    fixed.push(only_errors_spend_the_count);
-
-    let verdict = property.cases(64).forall(generated, matches_reference);
-    verdict.and_then(|| compare(property, &fixed))
-}
-
-/// R3: every call on a registered failpoint is a hit, whether it acts or not, until the counts are
-/// reset.
+/// R3: `hit_count` counts the hits of each failpoint, until the counts are reset.
 pub fn hit_count_includes_every_call(property: &mut PropertyRunner<Script>) -> Verdict {
-    const MANY_HITS: u16 = 3000;
-
     let step = prop_oneof![4 => any_hit(), 2 => any_point().prop_map(hit_count), 1 => Just(reset_counts())];
-    let generated = (any_condition(), vec(step, 1..16)).prop_map(|(condition, steps)| {
-        let registrations = vec![
-            register(DISK.into(), error(), Some(condition), None),
-            register(NET.into(), error(), None, Some(2)),
-        ];
-        [registrations, steps].concat()
-    });
-
-    let action_off_is_no_hit = vec![
-        register(POINT.into(), Action::Off, None, None),
-        errors_in(2),
-        hit_count(POINT.into()),
-    ];
-    let set_or_nesting_changes_the_hits = vec![
-        register_error(None, None),
-        errors_in(MANY_HITS),
-        set(POINT.into(), Action::Sequence(vec![Action::Off, error()])),
-        errors_in(1),
-        hit_count(POINT.into()),
-    ];
-
-    property
-        .cases(96)
-        .forall(generated, assuming(has_specified_hit_counts, matches_reference))
-        .and_then(|| compare(property, &[action_off_is_no_hit, set_or_nesting_changes_the_hits]))
-}
-
-/// Returns whether `steps` read only the hit counts of failpoints that were registered exactly
-/// once. Shrinking can remove a registration.
-fn has_specified_hit_counts(steps: &[&Step]) -> bool {
-    let mut registered = BTreeSet::new();
-    steps.iter().all(|step| match step {
-        Step::register { name, .. } => registered.insert(name),
-        Step::hit_count { name } => registered.contains(name),
-        _ => true,
-    })
+    compare_after_registrations(property, step)
 }

@@ -1,16 +1,16 @@
 //! Checks that a seed decides every random draw.
 
-use std::collections::BTreeSet;
-
-use ex10_protocol::{Delay, EventKind, Fault, Lifetime, Plan, Response, Script, Sent, Step, steps::*};
+use ex10_protocol::{
+    Delay, Fault, Injection, Lifetime, Plan, Response, Script, Sent, Step, Symptom, Target, WATCH, steps::*,
+};
 use judge::{Progress, PropertyRunner, Verdict, Violation, ensure};
 use proptest::{collection::vec, prelude::*, sample::select};
 
-use crate::judge::calls::lossy_network;
+use crate::judge::calls::{delay_all, drop_all, latency_of, lossy_network};
 use crate::judge::comparison::check_each;
 use crate::judge::generators::{RULE_NODES, effective_partition, endpoint};
-use crate::judge::plans::{details_of, inject, inject_by_chance, run_plan};
-use crate::judge::{Case, HALF, SEED, SEEDS};
+use crate::judge::plans::{check_invariant, injections, loss, run_plan};
+use crate::judge::{CERTAIN, Case, HALF, SEED, SEEDS, optional};
 
 /// So many draws at one half that two sequences never agree by chance.
 const COIN_FLIPS: u16 = 40;
@@ -60,15 +60,15 @@ fn has_same_draws(first: &Response, second: &Response) -> bool {
     }
 }
 
-/// Returns the IDs of the faults that a run has injected, or `None` if `response` is no report.
-fn injected_faults(response: &Response) -> Option<BTreeSet<&str>> {
+/// Returns the sorted injections of a run, or `None` if `response` is no report.
+fn injected_faults(response: &Response) -> Option<Vec<Option<u32>>> {
     let (Response::run(Some(report)) | Response::run_seeded(Some(report))) = response else {
         return None;
     };
-    Some(BTreeSet::from_iter(details_of(
-        &report.events,
-        EventKind::FaultInjected,
-    )))
+
+    let mut faults = injections(report);
+    faults.sort_unstable();
+    Some(faults)
 }
 
 /// Creates a network with a base loss and jitter.
@@ -116,24 +116,39 @@ fn draws_between_changes() -> impl Strategy<Value = Vec<Step>> {
     })
 }
 
-/// R7: two networks with the same seed and calls give the same losses and latencies.
-pub fn same_seed_gives_same_losses_and_latencies(property: &mut PropertyRunner<Script>) -> Verdict {
-    let special_seed_is_ignored = SEEDS.map(|seed| twice(every_kind_of_draw(seed)));
-    let generated = draws_between_changes().prop_map(twice);
+/// R7: the same seed and calls give the same losses, latencies, injections and random targets.
+pub fn same_seed_gives_same_results(property: &mut PropertyRunner<Script>) -> Verdict {
+    let optional_calls = vec![
+        heal_expired(),
+        drop_all(None, None),
+        delay_all(None, None, 1),
+        latency_of(0, 1),
+    ];
+    let keep_written = optional::probe(property, &[], optional_calls);
+
+    let special_seed_is_ignored = SEEDS.map(|seed| twice(keep_written(every_kind_of_draw(seed))));
+    let generated = draws_between_changes().prop_map(keep_written).prop_map(twice);
+    let mut runs = Vec::from(SEEDS.map(seeded_runs));
+    runs.push(random_targets());
+
     let verdict = check_each(property, &special_seed_is_ignored, second_network_repeats_the_first)
-        .and_then(|| property.cases(12).forall(generated, second_network_repeats_the_first));
+        .and_then(|| property.cases(12).forall(generated, second_network_repeats_the_first))
+        .and_then(|| property.every_unless_panic(runs.into_iter().map(twice), second_network_repeats_the_first));
 
     let loses_a_message = |response: &Response| match response {
         Response::send(results) => results.iter().any(|sent| *sent != Sent::Arrived),
         _ => false,
     };
-    let progress = Progress::new(&every_kind_of_draw(SEED), "no message is ever lost", loses_a_message);
+    let lossy_sends = [noisy_network(SEED), send(0, 1, MESSAGES)];
+    let progress = Progress::new(&lossy_sends, "no message is ever lost", loses_a_message);
     property.require_progress(verdict, progress)
 }
 
 /// R7: networks with different seeds give different sequences of losses.
 pub fn different_seeds_give_different_results(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = SEEDS.map(|seed| [lossy_network(seed, HALF), send(0, 1, 64)]).concat();
+    let script = [1, 42, 12_345, 67_890]
+        .map(|seed| [lossy_network(seed, HALF), send(0, 1, 64)])
+        .concat();
     check_each(property, &[script], has_no_equal_losses)
 }
 
@@ -156,41 +171,52 @@ fn has_no_equal_losses(case: &Case<'_>) -> Result<(), Violation> {
     Ok(())
 }
 
-/// Returns many injections with a probability of one half, whose IDs start with `prefix`.
-fn coin_flips(prefix: &str) -> Vec<Plan> {
-    let flip = |number| inject_by_chance(&format!("{prefix}{number}"), &Fault::ProcessCrash, HALF);
-    (0..COIN_FLIPS).map(flip).collect()
+/// Returns many injections with a probability of one half. Each `batch` has IDs of its own.
+fn coin_flips(batch: u32) -> Vec<Plan> {
+    let size = u32::from(COIN_FLIPS);
+    let flip = |id| {
+        Plan::InjectFault(Injection {
+            percent: HALF,
+            target: Target::FirstOfPair(1),
+            ..loss(id)
+        })
+    };
+    (batch * size..(batch + 1) * size).map(flip).collect()
 }
 
 /// Returns calls that run two scenarios on a new network and runner, and send messages in between.
-/// Nothing is removed, because a panic at a fault that was not injected does no harm.
 fn seeded_runs(seed: u64) -> Vec<Step> {
-    let mut plan = coin_flips("f");
-    plan.push(Plan::Parallel(vec![coin_flips("left"), coin_flips("right")]));
+    let mut plan = coin_flips(1);
+    plan.push(Plan::Parallel(vec![coin_flips(2), coin_flips(3)]));
 
     // With different rates, the order of the draws decides which messages are lost.
-    for percent in [10, 20, 30, 40] {
-        let loss = Fault::NetworkDrop(percent, vec![0]);
-        plan.push(inject(&format!("loss{percent}"), &loss, None));
+    for (id, percent) in (0..).zip([10, 20, 30, 40]) {
+        let fault = Fault::NetworkDrop(percent);
+        plan.push(Plan::InjectFault(Injection { fault, ..loss(id) }));
     }
 
     vec![
         lossy_network(seed, 0),
         run_seeded(seed, plan),
-        send(0, 1, MESSAGES),
-        run_plan(&coin_flips("later")),
+        send(1, 0, MESSAGES),
+        run_plan(&coin_flips(4)),
     ]
 }
 
-/// R7: two runners with the same seed inject the same faults, which lose the same messages.
-pub fn same_seed_injects_the_same_faults(property: &mut PropertyRunner<Script>) -> Verdict {
-    let special_seed_is_ignored = SEEDS.map(|seed| twice(seeded_runs(seed)));
-    let generated = any::<u64>().prop_map(|seed| twice(seeded_runs(seed)));
-    let verdict = check_each(property, &special_seed_is_ignored, second_network_repeats_the_first)
-        .and_then(|| property.cases(2).forall(generated, second_network_repeats_the_first));
-
-    let has_events =
-        |response: &Response| matches!(response, Response::run_seeded(Some(report)) if !report.events.is_empty());
-    let progress = Progress::new(&seeded_runs(SEED), "the run has no events", has_events);
-    property.require_progress(verdict, progress)
+/// Returns calls that observe which nodes a series of faults with random targets strikes.
+fn random_targets() -> Vec<Step> {
+    let injection = Injection {
+        fault: Fault::NetworkDrop(CERTAIN),
+        target: Target::Random,
+        ..loss(0)
+    };
+    let round = vec![
+        Plan::InjectFault(injection),
+        check_invariant(WATCH),
+        Plan::RemoveFault(0),
+    ];
+    vec![
+        lossy_network(SEED, 0),
+        run_watched(Symptom::LostMessages, vec![Plan::Loop(12, round)]),
+    ]
 }

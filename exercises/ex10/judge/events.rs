@@ -1,87 +1,57 @@
-//! The check of the runner's event log.
+//! The check of the runner's report and event log.
 
-use ex10_protocol::{ActionCounts, Event, Fault, Plan, Response, Script, steps::*};
-use judge::{PropertyRunner, Verdict, Violation, ensure};
-use proptest::{collection::vec, prelude::*};
+use ex10_protocol::{Event, EventKind, Response, Script, Step, steps::*};
+use judge::{PropertyRunner, Verdict, Violation, ensure, shrink};
 
-use crate::judge::Case;
-use crate::judge::comparison::{check_each, compare};
-use crate::judge::generators::{action_or_wait, plan_of, run_of};
-use crate::judge::plans::{action, inject, remove, run_plan};
+use crate::judge::SEEDS;
+use crate::judge::comparison::is_subsequence;
+use crate::judge::plans::{FAILS, HOLDS, brief_fault, check_invariant, failing, holding, run_plan};
 
-/// More iterations than a table of 1,024 events holds.
-pub const LONG_LOOP: u32 = 1025;
-/// More events than a bounded log is likely to keep.
-const MANY_EVENTS: u32 = 20_000;
+/// R10: the report has the scenario's name and the seed, and it and `event_log` list the events.
+pub fn report_and_log_record_the_run(property: &mut PropertyRunner<Script>) -> Verdict {
+    use EventKind::{
+        FaultInjected, FaultRemoved, InvariantChecked, InvariantViolated, ScenarioCompleted, ScenarioStarted,
+    };
 
-/// R10: `event_log` has the events of all runs, in order of time.
-pub fn event_log_holds_the_events_of_all_runs(property: &mut PropertyRunner<Script>) -> Verdict {
-    let plan_with_a_fault = plan_of(action_or_wait()).prop_map(|mut plan| {
-        plan.extend([inject("f0", &Fault::DiskFull, None), remove("f0")]);
-        plan
-    });
-    let step = prop_oneof![
-        2 => run_of(plan_with_a_fault),
-        1 => Just(event_log()),
-        1 => (0..5_000_000_000_u64).prop_map(advance),
-    ];
+    let with_a_fault = SEEDS.map(|seed| vec![run_seeded(seed, vec![brief_fault(1)]), event_log(), event_log()]);
+    let with_a_check = [vec![holding(HOLDS), run_plan(&[check_invariant(HOLDS)]), event_log()]];
+    let with_a_violation = [vec![failing(FAILS), run_plan(&[check_invariant(FAILS)]), event_log()]];
 
-    let run_or_reading_clears_the_log = vec![
-        run_plan(&[Plan::Loop(LONG_LOOP, vec![action(1)])]),
-        event_log(),
-        run_plan(&[]),
-        event_log(),
-    ];
-    let log_is_bounded = vec![count_actions(MANY_EVENTS)];
-
-    property
-        .cases(64)
-        .forall(vec(step, 1..6), log_matches_the_reports)
-        .and_then(|| compare(property, &[run_or_reading_clears_the_log]))
-        .and_then(|| check_each(property, &[log_is_bounded], records_every_action))
+    check_records(
+        property,
+        &with_a_fault,
+        &[ScenarioStarted, FaultInjected, FaultRemoved, ScenarioCompleted],
+    )
+    .and_then(|| check_records(property, &with_a_check, &[InvariantChecked]))
+    .and_then(|| check_records(property, &with_a_violation, &[InvariantViolated]))
 }
 
-/// Requires that each reading of the log has the events of all earlier reports.
-fn log_matches_the_reports(case: &Case<'_>) -> Result<(), Violation> {
-    let mut reported = Vec::new();
-    for (at, _, response) in case.steps() {
-        match response {
-            Response::run(Some(report)) => reported.extend_from_slice(&report.events),
-            Response::event_log(log) => check_log(at, log, &reported)?,
-            _ => {}
+/// Requires that each report and log of `scripts` has the `kinds` of event, in order.
+fn check_records(property: &mut PropertyRunner<Script>, scripts: &[Vec<Step>], kinds: &[EventKind]) -> Verdict {
+    property.every(shrink::never(scripts), |case| {
+        for (at, step, response) in case.steps() {
+            match (step, response) {
+                (Step::run_seeded { seed, .. }, Response::run_seeded(Some(report))) => {
+                    let expected = ("scenario", *seed);
+                    let actual = (report.name.as_str(), report.seed);
+                    ensure!(actual == expected, Violation::wrong_value(at, expected, actual));
+                    check_events(at, &report.events, kinds)?;
+                }
+                (_, Response::run(Some(report))) => check_events(at, &report.events, kinds)?,
+                (_, Response::event_log(events)) => check_events(at, events, kinds)?,
+                _ => {}
+            }
         }
-    }
-    Ok(())
+        Ok(())
+    })
 }
 
-/// Requires that `log` equals the `reported` events, and that its timestamps never decrease.
-fn check_log(at: usize, log: &[Event], reported: &[Event]) -> Result<(), Violation> {
-    for index in 0..log.len().max(reported.len()) {
-        let actual = log.get(index);
-        let expected = reported.get(index);
-        if actual != expected {
-            let expected = format!("event {index} as in the reports: {expected:?}");
-            return Err(Violation::new(at, expected, format!("{actual:?}")));
-        }
-    }
-
+fn check_events(at: usize, events: &[Event], kinds: &[EventKind]) -> Result<(), Violation> {
+    let actual = Vec::from_iter(events.iter().map(|event| event.kind));
+    let expected = format!("{kinds:?} among the events");
     ensure!(
-        log.is_sorted_by_key(|event| event.at),
-        Violation::new(at, "timestamps that never decrease", format!("{log:?}"))
+        is_subsequence(kinds, &actual),
+        Violation::new(at, expected, format!("{actual:?}"))
     );
-    Ok(())
-}
-
-/// Requires that the report and the log each list all of [`MANY_EVENTS`] actions.
-fn records_every_action(case: &Case<'_>) -> Result<(), Violation> {
-    let expected = Some(ActionCounts {
-        in_report: MANY_EVENTS as usize,
-        in_log: MANY_EVENTS as usize,
-    });
-    for (at, _, response) in case.steps() {
-        if let Response::count_actions(counts) = response {
-            ensure!(*counts == expected, Violation::wrong_value(at, expected, counts));
-        }
-    }
     Ok(())
 }

@@ -3,17 +3,17 @@
 use std::ops::Range;
 
 use ex10_protocol::{Action, Condition, Op, Script, Step, Window, steps::*};
-use judge::{BURST, Progress, PropertyRunner, Verdict, Violation};
+use judge::{PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{collection::vec, option, prelude::*, sample::select};
 use runner::schedule::Schedule;
 
 use crate::judge::calls::{
-    FAILING_CALLBACK, POINT, QUIET_CALLBACK, counted, error, register_error, slow_error, with_chance,
+    FAILING_CALLBACK, POINT, QUIET_CALLBACK, counted, error, errors_in, register_error, slow_error, with_chance,
 };
 use crate::judge::comparison::check_each;
 use crate::judge::generators::named;
 use crate::judge::model::is_safe;
-use crate::judge::{CERTAIN, Case};
+use crate::judge::{CERTAIN, Case, optional};
 
 const CONCURRENCY_RULE: &str = "R13: concurrent calls lose no hit or change, and exceed no count.";
 
@@ -23,7 +23,6 @@ const LIMITS: Range<u32> = 0..3;
 /// Generates an action that gives errors or calls a callback, with or without a limit.
 fn any_action() -> impl Strategy<Value = Action> {
     let unlimited = vec![
-        Action::Panic("p".into()),
         FAILING_CALLBACK,
         QUIET_CALLBACK,
         Action::Sequence(vec![error(), Action::Off]),
@@ -64,18 +63,15 @@ fn registration(names: &'static [&'static str]) -> impl Strategy<Value = Step> {
 }
 
 /// Generates changes of two failpoints, each followed by a few hits.
-fn histories(optional: OptionalCalls) -> impl Strategy<Value = Vec<Step>> {
+fn histories() -> impl Strategy<Value = Vec<Step>> {
     const NAMES: &[&str] = &[POINT, POINT, POINT, POINT, "disk::write"];
 
     let change = prop_oneof![
         2 => registration(NAMES),
         3 => (named(NAMES), any_action()).prop_map(|(name, action)| set(name, action)),
         2 => named(NAMES).prop_map(disable),
-        2 => Just(if optional.has_reset_counts { reset_counts() } else { callback_calls() }),
     ];
-    let second_way_to_hit = if optional.has_maybe_fail { maybe_fail } else { check };
-    let hit = prop_oneof![2 => named(NAMES).prop_map(check), 1 => named(NAMES).prop_map(second_way_to_hit)];
-    let hits = vec(hit, 0..5);
+    let hits = vec(named(NAMES).prop_map(maybe_fail), 0..5);
 
     (registration(NAMES), vec((hits, change), 2..10)).prop_map(|(first, rounds)| {
         let mut script = vec![first];
@@ -83,7 +79,7 @@ fn histories(optional: OptionalCalls) -> impl Strategy<Value = Vec<Step>> {
             script.extend(hits);
             script.push(change);
         }
-        script.extend([check(POINT.into()), callback_calls()]);
+        script.extend([maybe_fail(POINT.into()), callback_calls()]);
         script
     })
 }
@@ -97,27 +93,10 @@ fn quiet_callbacks() -> impl Strategy<Value = Vec<Step>> {
 
     (action, option::weighted(0.7, LIMITS)).prop_map(|(action, count)| {
         let mut script = vec![register(POINT.into(), action, None, count)];
-        script.extend(vec![check(POINT.into()); LIMITS.end as usize]);
+        script.extend(vec![maybe_fail(POINT.into()); LIMITS.end as usize]);
         script.push(callback_calls());
         script
     })
-}
-
-/// Whether the submission has written each of the calls outside the core operations.
-struct OptionalCalls {
-    has_maybe_fail: bool,
-    has_reset_counts: bool,
-}
-
-impl OptionalCalls {
-    /// Tries each call, on an empty registry and on a registry with a failpoint.
-    fn probe(property: &mut PropertyRunner<Script>) -> Self {
-        let mut returns = |call: Step| property.returns(&[call.clone(), set(POINT.into(), error()), call]);
-        Self {
-            has_maybe_fail: returns(maybe_fail(POINT.into())),
-            has_reset_counts: returns(reset_counts()),
-        }
-    }
 }
 
 /// Returns the registrations of [`POINT`] with a count of 1, with a `remaining` of 1, and with no
@@ -130,32 +109,44 @@ fn registrations(action: &Action) -> [Step; 3] {
     ]
 }
 
-/// R1, R2, R3: a failpoint without a limit fires at every hit. A failpoint that is unknown or
-/// disabled, or whose count has run out, never fires.
+/// Generates a new failpoint with one limit, and a count of its errors among hits of another.
+fn exact_limits() -> impl Strategy<Value = Vec<Step>> {
+    let limited = prop_oneof![
+        (1..6_u32).prop_map(|count| register_error(None, Some(count))),
+        (1..6_u32).prop_map(|remaining| register(POINT.into(), counted(remaining, error()), None, None)),
+    ];
+
+    (limited, 1..8_u16).prop_map(|(limited, hits)| {
+        let other = register("other".into(), error(), None, None);
+        vec![
+            limited,
+            other,
+            errors_in(hits),
+            count_errors("other".into(), hits),
+            errors_in(hits),
+        ]
+    })
+}
+
+/// R1, R2, R3: a failpoint without a condition fires at every hit until its limit. A failpoint that
+/// is unknown or disabled, or whose count has run out, never fires.
 pub fn failpoint_fires_only_while_armed(property: &mut PropertyRunner<Script>) -> Verdict {
     let harmless_panics = [
         vec![disable("unknown".into())],
+        vec![set("unknown".into(), error())],
         vec![register(POINT.into(), counted(0, error()), None, Some(0))],
-        vec![set(POINT.into(), Action::Panic("p".into())), check(POINT.into())],
     ];
-    let table_is_bounded = [
-        set("first".into(), error()),
-        set_others(BURST),
-        set("last".into(), error()),
-        check("first".into()),
-        check("last".into()),
-    ];
+    let keep_written = optional::probe(
+        property,
+        &[register_error(None, None)],
+        vec![set(POINT.into(), error())],
+    );
 
-    let generated = histories(OptionalCalls::probe(property));
-    let verdict = property
-        .tolerating_panics(&harmless_panics, |property| {
-            let verdict = property.cases(192).forall(generated, is_safe);
-            verdict.and_then(|| property.cases(32).forall(quiet_callbacks(), is_safe))
-        })
-        .and_then(|| property.burst(&table_is_bounded, is_safe));
-
-    let firing = [set(POINT.into(), error()), check(POINT.into())];
-    property.require_progress(verdict, Progress::checked_by(&firing, is_safe))
+    let verdict = property.tolerating_panics(&harmless_panics, |property| {
+        let verdict = property.cases(192).forall(histories().prop_map(keep_written), is_safe);
+        verdict.and_then(|| property.cases(32).forall(quiet_callbacks(), is_safe))
+    });
+    verdict.and_then(|| property.cases(64).forall(exact_limits(), matches_reference))
 }
 
 /// R13: concurrent hits never exceed a `count` or the `remaining` of a `CountedAction`, and undo no
@@ -175,9 +166,10 @@ pub fn concurrent_hits_never_exceed_a_count(property: &mut PropertyRunner<Script
     }
     for registration in [
         register_error(None, Some(2)),
-        set(POINT.into(), counted(2, slow_error())),
+        register(POINT.into(), counted(2, error()), None, None),
+        register(POINT.into(), counted(2, slow_error()), None, None),
     ] {
-        let hit_writes_its_copy_back = vec![registration, hit_during(Op::Disable), check(POINT.into())];
+        let hit_writes_its_copy_back = vec![registration, hit_during(Op::Disable), maybe_fail(POINT.into())];
         races.push(hit_writes_its_copy_back);
     }
 

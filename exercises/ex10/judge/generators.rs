@@ -1,12 +1,10 @@
 //! Generators that several checks share.
 
-use ex10_protocol::{Fault, Kind, Lifetime, NODES, Node, Plan, Step, steps::*};
-use proptest::sample::{select, subsequence};
+use ex10_protocol::{Kind, Lifetime, Node, Plan, Step, steps::*};
+use proptest::sample::select;
 use proptest::{collection::vec, option, prelude::*};
 
-use crate::judge::CERTAIN;
 use crate::judge::calls::send_one;
-use crate::judge::plans::{action, run_plan};
 
 pub const KINDS: [Kind; 3] = [Kind::Bidirectional, Kind::AsymmetricAtoB, Kind::AsymmetricBtoA];
 
@@ -25,6 +23,11 @@ pub fn endpoint() -> impl Strategy<Value = Option<Node>> {
     option::of(0..RULE_NODES)
 }
 
+/// Generates the sender and the receiver of a message, which differ.
+pub fn link() -> impl Strategy<Value = (Node, Node)> {
+    (0..RULE_NODES, 1..RULE_NODES).prop_map(|(from, offset)| (from, (from + offset) % RULE_NODES))
+}
+
 /// Returns the steps that send one message on each link between the probed nodes.
 pub fn probe_links() -> Vec<Step> {
     let mut steps = Vec::new();
@@ -38,31 +41,7 @@ pub fn probe_links() -> Vec<Step> {
     steps
 }
 
-/// The group of a partition that a node is in.
-#[derive(Debug, Clone, Copy, PartialEq)]
-enum Group {
-    A,
-    B,
-    Neither,
-}
-
-/// Generates a partition with one of the `lifetimes`. Its groups are disjoint, may be empty, and
-/// often leave some nodes out.
-pub fn any_partition(lifetimes: &'static [Lifetime]) -> impl Strategy<Value = Step> {
-    let group_of_each_node = vec(select(&[Group::A, Group::B, Group::Neither]), usize::from(NODES));
-
-    (group_of_each_node, select(&KINDS), select(lifetimes))
-        .prop_map(|(groups, kind, life)| partition(members(&groups, Group::A), members(&groups, Group::B), kind, life))
-}
-
-/// Returns the nodes that are in the group `wanted`.
-fn members(group_of_each_node: &[Group], wanted: Group) -> Vec<Node> {
-    let is_member = |node: &Node| group_of_each_node[usize::from(*node)] == wanted;
-    (0..NODES).filter(is_member).collect()
-}
-
-/// Like [`any_partition`], but both groups have a node. A partition with an empty group blocks
-/// nothing, so a panic on it does no harm.
+/// Generates a partition with one of the `lifetimes`. Its groups are disjoint and not empty.
 pub fn effective_partition(lifetimes: &'static [Lifetime]) -> impl Strategy<Value = Step> {
     let group_sizes = select(&[[1, 1], [1, 1], [1, 2], [2, 1], [2, 2], [1, 3], [3, 1]]);
     let nodes = Just(Vec::from_iter(0..PROBED_NODES)).prop_shuffle();
@@ -73,24 +52,6 @@ pub fn effective_partition(lifetimes: &'static [Lifetime]) -> impl Strategy<Valu
     })
 }
 
-/// Generates a partition, a latency or a certain loss among the first `node_count` nodes.
-pub fn network_fault(node_count: Node) -> impl Strategy<Value = Fault> {
-    let nodes = |sizes| subsequence(Vec::from_iter(0..node_count), sizes).prop_shuffle();
-    prop_oneof![
-        2 => (select(&KINDS), nodes(2..=4)).prop_map(|(kind, nodes)| Fault::NetworkPartition(kind, nodes)),
-        1 => (1..50_000_u32, nodes(1..=1)).prop_map(|(micros, nodes)| Fault::NetworkLatency(micros, nodes)),
-        1 => nodes(1..=2).prop_map(|nodes| Fault::NetworkDrop(CERTAIN, nodes)),
-    ]
-}
-
-pub fn any_action() -> impl Strategy<Value = Plan> {
-    (1..=3_u32).prop_map(action)
-}
-
-pub fn action_or_wait() -> impl Strategy<Value = Plan> {
-    prop_oneof![2 => any_action(), 1 => (0..50_000_u32).prop_map(Plan::Wait)]
-}
-
 /// Generates the steps of a scenario: `simple_step`s, some of them in nested loops.
 pub fn plan_of(simple_step: impl Strategy<Value = Plan> + 'static) -> impl Strategy<Value = Vec<Plan>> {
     const MAX_DEPTH: u32 = 3;
@@ -98,12 +59,7 @@ pub fn plan_of(simple_step: impl Strategy<Value = Plan> + 'static) -> impl Strat
     const TYPICAL_BODY: u32 = 4;
 
     let step = simple_step.prop_recursive(MAX_DEPTH, TYPICAL_SIZE, TYPICAL_BODY, |inner| {
-        (0..4_u32, vec(inner, 0..4)).prop_map(|(count, body)| Plan::Loop(count, body))
+        (0..4_u32, vec(inner, 1..4)).prop_map(|(count, body)| Plan::Loop(count, body))
     });
-    vec(step, 0..6)
-}
-
-/// Generates the call that runs one of `plans`.
-pub fn run_of(plans: impl Strategy<Value = Vec<Plan>>) -> impl Strategy<Value = Step> {
-    plans.prop_map(|plan| run_plan(&plan))
+    vec(step, 1..6)
 }

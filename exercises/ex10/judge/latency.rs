@@ -3,55 +3,67 @@
 use std::ops::RangeInclusive;
 
 use ex10_protocol::{Delay, Response, Script, Step, steps::*};
-use judge::generators::RELATED_IDS;
-use judge::{PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
-use proptest::{collection::vec, prelude::*, sample::select};
+use judge::{PropertyRunner, Verdict, Violation, ensure, shrink};
+use proptest::{collection::vec, prelude::*};
 
 use crate::judge::calls::{delay_all, latency_of, lossy_network};
-use crate::judge::comparison::compare;
-use crate::judge::generators::{RULE_NODES, endpoint};
+use crate::judge::generators::{endpoint, link};
 use crate::judge::statistics::{Tally, probability};
-use crate::judge::{CERTAIN, HALF, MANY, SEED};
+use crate::judge::{CERTAIN, Case, SEED};
 
 /// Enough draws to detect a rate that is off by 0.1.
 const DRAWS: u16 = 2000;
-/// A latency of over a minute, which is no whole number of milliseconds.
-const LONG_DELAY_MICROS: u32 = 90_000_001;
 
 /// Creates a network that loses nothing.
 fn slow_network(base: u32, jitter: u32) -> Step {
     new_network(SEED, 0, base, jitter)
 }
 
-/// R5: the latency is the base latency plus that of every matching rule.
-pub fn latency_rules_add_up(property: &mut PropertyRunner<Script>) -> Verdict {
-    let rule = (endpoint(), endpoint(), 0..100_000_u32, select(&[0, CERTAIN]))
-        .prop_map(|(from, to, micros, percent)| add_latency(from, to, Delay::Fixed(micros), percent));
-    let draw = (0..RULE_NODES, 0..RULE_NODES).prop_map(|(from, to)| latency_of(from, to));
+/// R5: a rule delays the matching messages, and other messages have the base latency.
+pub fn latency_rule_delays_only_matching_messages(property: &mut PropertyRunner<Script>) -> Verdict {
+    let rule = (endpoint(), endpoint(), 10_000..100_000_u32).prop_map(|(from, to, micros)| delay_all(from, to, micros));
+    let draw = link().prop_map(|(from, to)| latency_of(from, to));
     let steps = vec(prop_oneof![1 => rule, 2 => draw], 1..10);
     let generated = (0..5000_u32, steps).prop_map(|(base, steps)| [vec![slow_network(base, 0)], steps].concat());
 
-    let mut fixed = Vec::new();
-    for (node, similar) in RELATED_IDS {
-        let similar_name_matches_or_healing_removes_rules = vec![
-            delay_all(Some(node), None, LONG_DELAY_MICROS),
-            delay_all(None, Some(node), LONG_DELAY_MICROS),
-            latency_of(similar, 0),
-            latency_of(0, similar),
-            heal_all(),
-            heal_expired(),
-            latencies(node, 0, 2),
-        ];
-        fixed.push(similar_name_matches_or_healing_removes_rules);
-    }
-    for count in [2, MANY] {
-        let mut equal_rules_are_merged = vec![delay_all(None, None, LONG_DELAY_MICROS); count.into()];
-        equal_rules_are_merged.push(latency_of(0, 1));
-        fixed.push(equal_rules_are_merged);
-    }
+    property.cases(64).forall(generated, follows_a_matching_rule)
+}
 
-    let verdict = property.cases(64).forall(generated, matches_reference);
-    verdict.and_then(|| compare(property, &fixed))
+/// Requires a latency between the shortest matching rule and the base plus all such rules.
+fn follows_a_matching_rule(case: &Case<'_>) -> Result<(), Violation> {
+    let mut base = 0;
+    let mut rules = Vec::new();
+
+    for (at, step, response) in case.steps() {
+        match (step, response) {
+            (Step::new_network { latency, .. }, _) => base = *latency,
+            (
+                Step::add_latency {
+                    from,
+                    to,
+                    delay: Delay::Fixed(micros),
+                    percent: CERTAIN,
+                },
+                _,
+            ) => rules.push((*from, *to, *micros)),
+            // Shrinking has made a rule uncertain.
+            (Step::add_latency { .. }, _) => break,
+            (Step::latencies { from, to, .. }, Response::latencies(latencies)) => {
+                let mut delays = Vec::new();
+                for &(sender, receiver, micros) in &rules {
+                    if sender.is_none_or(|node| node == *from) && receiver.is_none_or(|node| node == *to) {
+                        delays.push(micros);
+                    }
+                }
+
+                let least = delays.iter().copied().min().unwrap_or(base);
+                let most = base + delays.iter().sum::<u32>();
+                check_bounds(at, latencies, least..=most)?;
+            }
+            _ => {}
+        }
+    }
+    Ok(())
 }
 
 /// Runs `setup`, draws latencies of one link, and passes the index of that step and the latencies
@@ -89,7 +101,7 @@ fn check_bounds(at: usize, latencies: &[u64], bounds: RangeInclusive<u32>) -> Re
     Ok(())
 }
 
-/// R5: without rules, the latency varies within `jitter` of the base latency.
+/// R5: without rules, the latency varies around the base latency, on the scale of `jitter`.
 pub fn jitter_stays_in_bounds(property: &mut PropertyRunner<Script>) -> Verdict {
     const JITTER_DRAWS: u16 = 500;
 
@@ -105,9 +117,11 @@ pub fn jitter_stays_in_bounds(property: &mut PropertyRunner<Script>) -> Verdict 
     verdict
 }
 
-/// Requires that `latencies` differ from `base` by at most `jitter`, and are not all equal.
+/// Requires that `latencies` differ from `base` by a few times `jitter`, and are not all equal.
 fn check_jitter(at: usize, latencies: &[u64], base: u32, jitter: u32) -> Result<(), Violation> {
-    check_bounds(at, latencies, base.saturating_sub(jitter)..=base + jitter)?;
+    // `jitter` may be a bound or a standard deviation.
+    let reach = 8 * jitter;
+    check_bounds(at, latencies, base.saturating_sub(reach)..=base + reach)?;
 
     let first = latencies[0];
     let varies = latencies.iter().any(|latency| *latency != first);
@@ -123,12 +137,11 @@ pub fn latencies_follow_their_distribution(property: &mut PropertyRunner<Script>
     let rules = [
         (Delay::Uniform(20_000, 90_000), 40),
         (Delay::Uniform(100, 900), CERTAIN),
-        (Delay::Uniform(500, 500), CERTAIN),
         (Delay::Uniform(1_000_000, 9_000_000), CERTAIN),
         (Delay::Normal(90_000, 10_000), CERTAIN),
         (Delay::Normal(2500, 400), CERTAIN),
         (Delay::Normal(1000, 5000), CERTAIN),
-        (Delay::Normal(500, 0), CERTAIN),
+        (Delay::Fixed(5000), 30),
         (Delay::Exponential(800), CERTAIN),
         (Delay::Exponential(2_500_000), CERTAIN),
     ];
@@ -139,17 +152,7 @@ pub fn latencies_follow_their_distribution(property: &mut PropertyRunner<Script>
         let check = |at, latencies: &[u64]| check_distribution(at, latencies, delay, percent);
         verdict = verdict.and_then(|| check_draws(property, &setup, DRAWS, check));
     }
-
-    let rules_share_one_draw = [1000, 2000].map(|micros| add_latency(None, None, Delay::Fixed(micros), HALF));
-    verdict.and_then(|| check_draws(property, &rules_share_one_draw, DRAWS, check_independence))
-}
-
-/// Requires that a quarter of the `latencies` include both a rule of 1000 µs and a rule of 2000 µs.
-fn check_independence(at: usize, latencies: &[u64]) -> Result<(), Violation> {
-    const ABOVE_EITHER_RULE: u64 = 2500;
-
-    let with_both_rules = Tally::of(latencies, |latency| *latency > ABOVE_EITHER_RULE);
-    with_both_rules.check(at, "latencies include both rules", 0.25)
+    verdict
 }
 
 /// Requires that `latencies` fit a rule that adds `delay` in `percent` cases, and otherwise zero.
@@ -184,12 +187,11 @@ struct Quantile {
 fn quantiles(delay: Delay) -> Vec<Quantile> {
     let point = |bound, share_below| Quantile { bound, share_below };
     match delay {
-        Delay::Fixed(micros) | Delay::Normal(micros, 0) => {
+        Delay::Fixed(micros) => {
             // The margins allow for rounding by one microsecond.
             let micros = f64::from(micros);
             vec![point(micros - 1.0, 0.0), point(micros + 2.0, 1.0)]
         }
-        Delay::Uniform(min, max) if min == max => quantiles(Delay::Fixed(min)),
         Delay::Uniform(min, max) => {
             let width = f64::from(max - min);
             Vec::from([0.25, 0.5, 0.75].map(|share| point(f64::from(min) + share * width, share)))

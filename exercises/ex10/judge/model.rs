@@ -5,7 +5,6 @@
 //! exact extent of faults is left to other checks.
 
 mod failpoints;
-mod faults;
 mod network;
 
 use ex10_protocol::{Kind, Node, Op, Outcome, Response, Sent, Step};
@@ -14,41 +13,31 @@ use judge::{Violation, ensure};
 use crate::judge::calls::POINT;
 use crate::judge::{CERTAIN, Case};
 use failpoints::Failpoints;
-use faults::Faults;
 use network::{Link, Network};
 
 const CONTENT_RULE: &str = "R6: a message that gets through arrives unchanged.";
-const REMOVAL_RULE: &str = "R12: the end of a fault removes that fault and nothing else.";
 
-/// The property that partitions, certain losses, failpoints and injected faults have their effect.
+/// The property that partitions, certain losses and failpoints have their effect.
 pub fn is_safe(case: &Case<'_>) -> Result<(), Violation> {
     let mut model = Model::default();
     for (at, step, response) in case.steps() {
-        // After a run that returned an error, nobody knows which faults are in force.
-        if matches!(response, Response::run(None)) {
-            break;
-        }
         model.check(at, step, response)?;
-        model.apply(step, response);
+        model.apply(step);
     }
     Ok(())
 }
 
 #[derive(Default)]
 struct Model {
-    /// The partitions and rules that were added directly, without a fault.
     network: Network,
-    /// The failpoints that were set directly.
     failpoints: Failpoints,
-    faults: Faults,
 }
 
 impl Model {
     /// Records the changes that `step` makes.
-    fn apply(&mut self, step: &Step, response: &Response) {
+    fn apply(&mut self, step: &Step) {
         self.network.apply(step);
         self.failpoints.apply(step);
-        self.faults.apply(step, response);
     }
 
     /// Checks the `response` to the step at the index `at`.
@@ -58,12 +47,12 @@ impl Model {
                 self.check_messages(at, Link { from: *from, to: *to }, results)
             }
             (_, Response::send_before_expiry(Some(Sent::Arrived))) => Err(network::crossed_partition(at)),
-            (Step::check { name }, Response::check(outcome))
-            | (Step::maybe_fail { name }, Response::maybe_fail(outcome)) => {
+            (_, Response::blocked_links(blocked)) => self.network.check_blocked_links(at, blocked),
+            (Step::maybe_fail { name }, Response::maybe_fail(outcome)) => {
                 self.check_hit(at, name, *outcome != Outcome::Passed)
             }
-            (Step::check_together { name, tasks }, Response::check_together(hits)) => {
-                self.failpoints.check_hits(at, name, u32::from(*tasks), hits.errors)
+            (Step::check_together { name, tasks }, Response::check_together(errors)) => {
+                self.failpoints.check_hits(at, name, u32::from(*tasks), *errors)
             }
             (_, Response::callback_calls(calls)) => self.failpoints.check_callback_calls(at, *calls),
             (Step::race { a, b, .. }, Response::race(raced)) => {
@@ -82,29 +71,15 @@ impl Model {
             Violation::new(at, "the message that was sent, or an error", "another message").rule(CONTENT_RULE)
         );
 
-        let has_arrived = results.contains(&Sent::Arrived);
-        match (has_arrived, self.faults.has_any()) {
-            (true, false) => self.network.check_arrival(at, link),
-            (true, true) => {
-                self.faults.check_arrival(at, link)?;
-                let direct_rules = self.network.check_arrival(at, link);
-                direct_rules.map_err(|violation| violation.rule(REMOVAL_RULE))
-            }
-            (false, false) => self.network.check_failure(at),
-            // A fault may block too much, or for too long.
-            (false, true) => Ok(()),
+        if results.contains(&Sent::Arrived) {
+            self.network.check_arrival(at, link)
+        } else {
+            self.network.check_failure(at)
         }
     }
 
-    /// Checks one hit of the failpoint `name`. Once there are faults, only the faults are judged.
     fn check_hit(&mut self, at: usize, name: &str, has_failed: bool) -> Result<(), Violation> {
-        if !self.faults.has_any() {
-            self.failpoints.check_hits(at, name, 1, u32::from(has_failed))
-        } else if has_failed {
-            Ok(())
-        } else {
-            self.faults.check_passed_failpoint(at, name)
-        }
+        self.failpoints.check_hits(at, name, 1, u32::from(has_failed))
     }
 
     /// Checks a `call` that has raced with the call `rival`.

@@ -1,63 +1,42 @@
 //! Short forms of the steps of scenarios, and of the calls that run them.
 
-use ex10_protocol::{Event, EventKind, Fault, Injection, Plan, Step, steps::*};
+use ex10_protocol::{EventKind, Fault, Injection, Plan, Report, Step, Target, steps::*};
 
-use crate::judge::CERTAIN;
+use crate::judge::{CERTAIN, HALF};
 
 /// The name of an invariant that always holds.
 pub const HOLDS: &str = "holds";
 /// The name of an invariant that never holds.
 pub const FAILS: &str = "fails";
 
-/// The faults that make the failpoint with their ID return an error.
-pub const LOCAL_FAULTS: [Fault; 4] = [
-    Fault::ProcessCrash,
-    Fault::ProcessPause,
-    Fault::DiskFull,
-    Fault::MemoryPressure,
-];
-
-/// Returns the action `act<number>`.
-pub fn action(number: u32) -> Plan {
-    Plan::Action(format!("act{number}"))
-}
-
 pub fn check_invariant(name: &str) -> Plan {
     Plan::CheckInvariant(name.into())
 }
 
-/// Returns the step that injects `fault` with certainty.
-pub fn inject(id: &str, fault: &Fault, duration_ms: Option<u32>) -> Plan {
-    Plan::InjectFault(Injection {
-        id: id.into(),
-        fault: fault.clone(),
-        duration_ms,
+/// Returns a lasting loss of half the messages of one node, to be injected with certainty.
+pub fn loss(id: u32) -> Injection {
+    Injection {
+        id,
+        fault: Fault::NetworkDrop(HALF),
+        target: Target::FirstOfPair(0),
+        minutes: None,
         percent: CERTAIN,
-    })
+    }
 }
 
-/// Returns the step that injects a lasting `fault` in `percent` cases out of a hundred.
-pub fn inject_by_chance(id: &str, fault: &Fault, percent: u8) -> Plan {
-    Plan::InjectFault(Injection {
-        id: id.into(),
-        fault: fault.clone(),
-        duration_ms: None,
-        percent,
-    })
+/// Returns the step that injects a [`loss`] in `percent` cases out of a hundred.
+pub fn inject_by_chance(id: u32, percent: u8) -> Plan {
+    Plan::InjectFault(Injection { percent, ..loss(id) })
 }
 
-/// Returns the step that injects a `ProcessCrash` with certainty.
-pub fn crash(id: &str, duration_ms: Option<u32>) -> Plan {
-    inject(id, &Fault::ProcessCrash, duration_ms)
-}
-
-pub fn remove(id: &str) -> Plan {
-    Plan::RemoveFault(id.into())
+/// Returns a step that injects a [`loss`] and removes it again.
+pub fn brief_fault(id: u32) -> Plan {
+    Plan::Loop(1, vec![Plan::InjectFault(loss(id)), Plan::RemoveFault(id)])
 }
 
 /// Runs a scenario with these steps.
 pub fn run_plan(plan: &[Plan]) -> Step {
-    run("scenario".into(), plan.to_vec())
+    run(plan.to_vec())
 }
 
 /// Registers an invariant that always holds.
@@ -75,18 +54,11 @@ pub fn answering(name: &str, answers: &[bool]) -> Step {
     register_invariant(name.into(), answers.to_vec())
 }
 
-/// Replaces the runner by a runner without `enable_tracing`.
-pub fn turn_tracing_off() -> Step {
-    configure(false, true)
-}
-
-/// Replaces the runner by a runner without `check_invariants`.
-pub fn turn_checks_off() -> Step {
-    configure(true, false)
-}
-
-/// Returns the details of the events of one `kind`, in order.
-pub fn details_of(events: &[Event], kind: EventKind) -> Vec<&str> {
-    let matching = events.iter().filter(|event| event.kind == kind);
-    matching.map(|event| event.details.as_str()).collect()
+/// Returns an entry for each injection in `report`, with the fault's ID if the event names it.
+pub fn injections(report: &Report) -> Vec<Option<u32>> {
+    let matching = report
+        .events
+        .iter()
+        .filter(|event| event.kind == EventKind::FaultInjected);
+    matching.map(|event| event.fault).collect()
 }

@@ -164,20 +164,20 @@ impl FailpointRegistry {
     /// # Errors
     ///
     /// Returns the error injected by the action.
-    pub async fn check(&self, name: &str) -> Result<(), FailpointError> {
+    pub async fn maybe_fail(&self, name: &str) -> Result<(), FailpointError> {
         match self.hit(name) {
             Some(action) => action.perform().await,
             None => Ok(()),
         }
     }
 
-    /// An alias of [`check`](Self::check), for use with `?`.
+    /// An alias of [`maybe_fail`](Self::maybe_fail).
     ///
     /// # Errors
     ///
     /// Returns the error injected by the action.
-    pub async fn maybe_fail(&self, name: &str) -> Result<(), FailpointError> {
-        self.check(name).await
+    pub async fn check(&self, name: &str) -> Result<(), FailpointError> {
+        self.maybe_fail(name).await
     }
 
     /// Returns how many times a failpoint was reached, whether or not it triggered.

@@ -18,9 +18,8 @@ const COUNT_RULE: &str = "R3: a failpoint fires at most `count` times.";
 /// One failpoint. The default is an unknown failpoint.
 #[derive(Default)]
 struct Point {
-    /// Whether the failpoint was registered with a condition or a count.
-    is_restricted: bool,
-    count: Option<u32>,
+    /// Whether the failpoint was registered, with neither a condition nor a count.
+    is_unrestricted: bool,
     /// The number of errors that the failpoint may still give.
     errors_left: u32,
     /// Whether each hit must give an error.
@@ -47,11 +46,11 @@ impl Failpoints {
                 count,
             } => {
                 let point = self.point(name);
-                point.is_restricted = condition.is_some() || count.is_some();
-                point.count = *count;
-                self.set(name, action);
+                point.is_unrestricted = condition.is_none() && count.is_none();
+                self.set(name, action, count.unwrap_or(UNLIMITED));
             }
-            Step::set { name, action } => self.set(name, action),
+            // `set` may remove the count.
+            Step::set { name, action } => self.set(name, action, UNLIMITED),
             Step::disable { name } => self.disable(name),
             Step::race { b: Op::Disable, .. } => self.disable(POINT),
             _ => {}
@@ -62,14 +61,15 @@ impl Failpoints {
         self.points.entry(name.to_owned()).or_default()
     }
 
-    /// Replaces a failpoint's action. The failpoint's count may start again, but still applies.
-    fn set(&mut self, name: &str, action: &Action) {
+    /// Replaces a failpoint's action, which may then run `count` times.
+    fn set(&mut self, name: &str, action: &Action, count: u32) {
         let point = self.point(name);
-        let count = point.count.unwrap_or(UNLIMITED);
         let action_limit = most_errors(action);
 
         point.errors_left = action_limit.min(count);
-        point.must_fire = action_limit == UNLIMITED && !point.is_restricted;
+        // A hit may run only one action of a sequence.
+        let is_sequence = matches!(action, Action::Sequence(_));
+        point.must_fire = action_limit == UNLIMITED && point.is_unrestricted && !is_sequence;
         point.limit_rule = Some(if count < action_limit { COUNT_RULE } else { ACTION_RULE });
 
         let calls = most_callback_calls(action).min(count);
@@ -80,7 +80,7 @@ impl Failpoints {
     fn disable(&mut self, name: &str) {
         let point = self.point(name);
         *point = Point {
-            is_restricted: point.is_restricted,
+            is_unrestricted: point.is_unrestricted,
             ..Point::default()
         };
     }
@@ -120,7 +120,7 @@ impl Failpoints {
 fn most_errors(action: &Action) -> u32 {
     match action {
         Action::Off | Action::Sleep(_) => 0,
-        Action::Return(_) | Action::Panic(_) => UNLIMITED,
+        Action::Return(_) => UNLIMITED,
         Action::Callback(_) if *action == FAILING_CALLBACK => UNLIMITED,
         Action::Callback(failures) => u32::from(*failures),
         Action::CountedAction(remaining, inner) => most_errors(inner).min(*remaining),
@@ -136,6 +136,6 @@ fn most_callback_calls(action: &Action) -> u32 {
         Action::CountedAction(remaining, inner) => most_callback_calls(inner).min(*remaining),
         Action::Probability(_, inner) => most_callback_calls(inner),
         Action::Sequence(actions) => actions.iter().map(most_callback_calls).max().unwrap_or(0),
-        Action::Off | Action::Sleep(_) | Action::Return(_) | Action::Panic(_) => 0,
+        Action::Off | Action::Sleep(_) | Action::Return(_) => 0,
     }
 }

@@ -1,16 +1,13 @@
 //! The partitions and loss rules that a script adds directly to the network.
 
-use ex10_protocol::{Kind, Lifetime, Node, Op, Step};
+use ex10_protocol::{Kind, Lifetime, NODES, Node, Op, Step};
 use judge::{Violation, ensure};
 
 use super::{is_certain, separates};
 
 const PARTITION_RULE: &str = "R4: no message crosses an active partition.";
 const HEALING_RULE: &str = "R4: `heal_all` removes every partition.";
-const LOSS_RULE: &str = "R6: the base rate and each matching rule apply, and a rate of 1 loses every message.";
-
-/// The shortest lifetime that no script outlasts, whatever the load.
-const HOUR_MS: u64 = 3_600_000;
+const LOSS_RULE: &str = "R6: a rate of 1 loses every message.";
 
 /// The way of a message.
 #[derive(Clone, Copy)]
@@ -25,13 +22,14 @@ struct Partition {
     kind: Kind,
 }
 
-/// A rule that loses every matching message. `None` matches any node.
-struct CertainLoss {
+/// A rule that loses `percent` of the matching messages. `None` matches any node.
+struct LossRule {
     from: Option<Node>,
     to: Option<Node>,
+    percent: u8,
 }
 
-impl CertainLoss {
+impl LossRule {
     fn matches(&self, link: Link) -> bool {
         self.from.is_none_or(|from| from == link.from) && self.to.is_none_or(|to| to == link.to)
     }
@@ -41,9 +39,9 @@ impl CertainLoss {
 pub struct Network {
     /// The partitions that are certainly active.
     partitions: Vec<Partition>,
-    losses: Vec<CertainLoss>,
-    /// Whether there is a base loss or a loss rule, of any rate and for any link.
-    may_lose: bool,
+    losses: Vec<LossRule>,
+    /// The base loss, in percent.
+    base_loss: u8,
     /// Whether `heal_all` was called after the last partition.
     is_healed: bool,
 }
@@ -54,11 +52,13 @@ impl Network {
         match step {
             Step::new_network { loss, .. } => {
                 *self = Self::default();
-                if *loss > 0 {
-                    self.add_loss(None, None, *loss);
-                }
+                self.base_loss = *loss;
             }
-            Step::add_drop_rule { from, to, dropped, .. } => self.add_loss(*from, *to, *dropped),
+            Step::add_drop_rule { from, to, dropped, .. } => self.losses.push(LossRule {
+                from: *from,
+                to: *to,
+                percent: *dropped,
+            }),
             Step::partition { a, b, kind, life } => self.add_partition(a, b, *kind, *life),
             Step::heal_all {} => {
                 self.partitions.clear();
@@ -75,10 +75,35 @@ impl Network {
         }
     }
 
-    fn add_loss(&mut self, from: Option<Node>, to: Option<Node>, percent: u8) {
-        self.may_lose = true;
-        if is_certain(percent) {
-            self.losses.push(CertainLoss { from, to });
+    /// Returns whether every message on `link` is lost, however the matching rules are combined.
+    fn loses_everything(&self, link: Link) -> bool {
+        let matching = Vec::from_iter(self.losses.iter().filter(|rule| rule.matches(link)));
+        if matching.is_empty() {
+            is_certain(self.base_loss)
+        } else {
+            matching.iter().all(|rule| is_certain(rule.percent))
+        }
+    }
+
+    fn is_partitioned(&self, link: Link) -> bool {
+        let blocks = |partition: &Partition| separates(&partition.group_a, &partition.group_b, partition.kind, link);
+        self.partitions.iter().any(blocks)
+    }
+
+    /// Requires that `blocked` has each link across a partition, and no link after `heal_all`.
+    pub fn check_blocked_links(&self, at: usize, blocked: &[(Node, Node)]) -> Result<(), Violation> {
+        for from in 0..NODES {
+            for to in 0..NODES {
+                if self.is_partitioned(Link { from, to }) && !blocked.contains(&(from, to)) {
+                    let expected = format!("n{from} cannot reach n{to}");
+                    return Err(Violation::new(at, expected, "`can_communicate` is true").rule(PARTITION_RULE));
+                }
+            }
+        }
+        if blocked.is_empty() {
+            Ok(())
+        } else {
+            self.check_failure(at)
         }
     }
 
@@ -86,11 +111,7 @@ impl Network {
     fn add_partition(&mut self, group_a: &[Node], group_b: &[Node], kind: Kind, life: Lifetime) {
         self.is_healed = false;
 
-        let outlasts_the_script = match life {
-            Lifetime::Forever | Lifetime::OneHour => true,
-            Lifetime::Millis(millis) => millis >= HOUR_MS,
-            Lifetime::Expired => false,
-        };
+        let outlasts_the_script = matches!(life, Lifetime::Forever | Lifetime::OneHour);
         if outlasts_the_script {
             self.partitions.push(Partition {
                 group_a: group_a.to_vec(),
@@ -102,11 +123,9 @@ impl Network {
 
     /// Requires that neither a partition nor a certain loss forbids an arrival over `link`.
     pub fn check_arrival(&self, at: usize, link: Link) -> Result<(), Violation> {
-        for Partition { group_a, group_b, kind } in &self.partitions {
-            ensure!(!separates(group_a, group_b, *kind, link), crossed_partition(at));
-        }
+        ensure!(!self.is_partitioned(link), crossed_partition(at));
 
-        let is_lost = self.losses.iter().any(|loss| loss.matches(link));
+        let is_lost = self.loses_everything(link);
         let expected = "an error, because a loss rate of 1 applies to this link";
         ensure!(
             !is_lost,
@@ -117,7 +136,7 @@ impl Network {
 
     /// Accepts that a message has not arrived, unless the network is healed and has no losses.
     pub fn check_failure(&self, at: usize) -> Result<(), Violation> {
-        let must_arrive = self.is_healed && !self.may_lose;
+        let must_arrive = self.is_healed && self.base_loss == 0 && self.losses.is_empty();
         let expected = "the message arrives after `heal_all`";
         ensure!(
             !must_arrive,
