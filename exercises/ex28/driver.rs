@@ -1,20 +1,12 @@
 //! Executes protocol steps on the API of the exercise.
 
-mod clusters;
-mod fail_points;
 mod merges;
 
 use ex28::fault_injection::{DatabaseService, FailPoint, FailPointError, FailPointRegistry};
-use ex28::{CRDTCounter, TestingChallenges};
-use ex28_protocol::{
-    Cluster, Container, DatabaseOp, DatabaseResult, Defect, Law, Merge, NODES, PointOp, Runs, Slot, Testing, Topics,
-};
+use ex28::{CRDTCounter, fail_point};
+use ex28_protocol::{Law, Merge, Slot, Testing};
 use runner::collections::VecMap;
-use runner::schedule::{Raced, Schedule};
 use runner::trace;
-
-/// The slot of the handle on which threads race.
-const RACED_HANDLE: Slot = 0;
 
 /// The counters, the registry and the database of a script.
 #[derive(Default)]
@@ -25,25 +17,13 @@ pub struct Driver {
     database: Option<DatabaseService>,
 }
 
-/// Returns the name of the point that caused an error.
-fn point_name(error: FailPointError) -> String {
-    match error {
-        FailPointError::Triggered(name) => name,
-    }
-}
-
-fn lowercase(texts: Vec<&'static str>) -> Vec<String> {
-    texts.into_iter().map(str::to_lowercase).collect()
+/// Returns 7, unless the fail point returns an error first.
+fn guarded(registry: &FailPointRegistry, name: &str) -> Result<u32, FailPointError> {
+    fail_point!(registry, name);
+    Ok(7)
 }
 
 impl Testing for Driver {
-    fn topics(&mut self) -> Topics {
-        Topics {
-            challenges: lowercase(TestingChallenges::challenges()),
-            strategies: lowercase(TestingChallenges::strategies()),
-        }
-    }
-
     fn increment(&mut self, counter: Slot, node: u64) {
         CRDTCounter::increment(self.counter(counter), node);
 
@@ -70,10 +50,6 @@ impl Testing for Driver {
         }
     }
 
-    fn count(&mut self, counter: Slot, node: u64) -> u64 {
-        CRDTCounter::count(self.counter(counter), node)
-    }
-
     fn copy(&mut self, from: Slot, to: Slot) {
         let copy = self.counter(from).clone();
         self.counters.insert(to, copy);
@@ -95,24 +71,8 @@ impl Testing for Driver {
         }
     }
 
-    fn merge_by_trait(&mut self, counter: Slot, other: Slot) {
-        trace::message(format_args!("c{other}"), format_args!("c{counter}"), "merge");
-
-        let incoming = self.counter(other).clone();
-        ex28::properties::Mergeable::merge(self.counter(counter), &incoming);
-
-        if trace::is_on() {
-            self.trace_value(counter);
-        }
-    }
-
     fn value(&mut self, counter: Slot) -> u64 {
         CRDTCounter::value(self.counter(counter))
-    }
-
-    fn counts(&mut self, counter: Slot) -> Vec<u64> {
-        let counter = self.counter(counter);
-        (0..NODES).map(|node| CRDTCounter::count(counter, node)).collect()
     }
 
     fn equal(&mut self, counter: Slot, other: Slot) -> bool {
@@ -124,10 +84,6 @@ impl Testing for Driver {
         merges::laws(kind, cases)
     }
 
-    fn laws_of_counters(&mut self, cases: u32) -> Vec<Law> {
-        merges::laws_of_counters(cases)
-    }
-
     fn states_drawn(&mut self, cases: u32) -> u32 {
         merges::states_drawn(cases)
     }
@@ -136,22 +92,9 @@ impl Testing for Driver {
         FailPointRegistry::cfg(self.registry(), &name, enabled);
     }
 
-    fn cfg_times(&mut self, name: String, times: u32) {
-        FailPointRegistry::cfg_times(self.registry(), &name, times);
-    }
-
-    fn cfg_chance(&mut self, name: String, probability: f64) {
-        FailPointRegistry::cfg_chance(self.registry(), &name, probability);
-    }
-
     fn is_enabled(&mut self, name: String) -> Option<bool> {
         let point = FailPointRegistry::get(self.registry(), &name)?;
         Some(FailPoint::is_enabled(&point))
-    }
-
-    fn fires(&mut self, name: String) -> Option<bool> {
-        let point = FailPointRegistry::get(self.registry(), &name)?;
-        Some(FailPoint::fires(&point))
     }
 
     fn keep_handle(&mut self, name: String, handle: Slot) {
@@ -164,44 +107,25 @@ impl Testing for Driver {
         self.handle(handle).map(FailPoint::is_enabled)
     }
 
-    fn firings(&mut self, handle: Slot, calls: u32) -> u32 {
-        let Some(point) = self.handle(handle) else {
-            return 0;
-        };
-        (0..calls).filter(|_| FailPoint::fires(point)).count() as u32
+    fn macro_with_return(&mut self, name: String) -> Option<u32> {
+        guarded(self.registry(), &name).ok()
     }
 
-    fn double_firings(&mut self, name: String, pairs: u32) -> u32 {
-        fail_points::count_double_firings(self.registry(), &name, pairs)
+    fn macro_with_action(&mut self, name: String) -> u32 {
+        let registry = &*self.registry();
+        let name = name.as_str();
+
+        let mut actions = 0;
+        fail_point!(registry, name, actions += 1);
+        actions
     }
 
-    fn race_point(&mut self, first: PointOp, second: PointOp, schedule: Schedule) -> Raced<Option<bool>> {
-        fail_points::race_point(self.handle(RACED_HANDLE), first, second, schedule)
+    fn write(&mut self, key: String, value: String) -> bool {
+        DatabaseService::write(self.database(), &key, &value).is_ok()
     }
 
-    fn enable_on_another_thread(&mut self, name: String) -> bool {
-        fail_points::enable_on_another_thread(name)
-    }
-
-    fn macro_with_return(&mut self, name: String) -> Result<u32, String> {
-        fail_points::macro_with_return(self.registry(), &name).map_err(point_name)
-    }
-
-    fn macro_with_action(&mut self, name: String) -> Runs {
-        fail_points::macro_with_action(self.registry(), &name)
-    }
-
-    fn new_database(&mut self) {
-        let registry = std::mem::replace(self.registry(), FailPointRegistry::new());
-        self.database = Some(DatabaseService::new(registry));
-    }
-
-    fn write(&mut self, key: String, value: String) -> Result<(), String> {
-        DatabaseService::write(self.database(), &key, &value).map_err(point_name)
-    }
-
-    fn read(&mut self, key: String) -> Result<String, String> {
-        DatabaseService::read(self.database(), &key).map_err(point_name)
+    fn read(&mut self, key: String) -> Option<String> {
+        DatabaseService::read(self.database(), &key).ok()
     }
 
     fn enable_fail(&mut self, name: String) {
@@ -210,32 +134,6 @@ impl Testing for Driver {
 
     fn disable_fail(&mut self, name: String) {
         DatabaseService::disable_fail(self.database(), &name);
-    }
-
-    fn is_enabled_in_database(&mut self, name: String) -> Option<bool> {
-        let registry = DatabaseService::registry(self.database());
-        let point = FailPointRegistry::get(registry, &name)?;
-        Some(FailPoint::is_enabled(&point))
-    }
-
-    fn race_database(&mut self, first: DatabaseOp, second: DatabaseOp, schedule: Schedule) -> Raced<DatabaseResult> {
-        fail_points::race_database(self.database(), first, second, schedule)
-    }
-
-    fn run_args(&mut self, container: Container, network: String) -> Vec<String> {
-        clusters::run_args(container, &network)
-    }
-
-    fn raft_cluster(&mut self) -> Cluster {
-        clusters::raft_cluster()
-    }
-
-    fn kafka_cluster(&mut self) -> Cluster {
-        clusters::kafka_cluster()
-    }
-
-    fn validate(&mut self, cluster: Cluster) -> Result<(), Defect> {
-        clusters::validate(cluster)
     }
 }
 
@@ -263,7 +161,7 @@ impl Driver {
         self.registry.get_or_insert_with(FailPointRegistry::new)
     }
 
-    /// Returns the script's database. The default database has a new registry of its own.
+    /// Returns the script's database, which has a registry of its own.
     fn database(&mut self) -> &mut DatabaseService {
         self.database
             .get_or_insert_with(|| DatabaseService::new(FailPointRegistry::new()))

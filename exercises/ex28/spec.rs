@@ -1,15 +1,20 @@
 //! The public tests: examples of the statement's requirements.
 
-use ex28::fault_injection::{DatabaseService, FailPoint, FailPointError, FailPointRegistry};
+use ex28::fault_injection::{DatabaseService, FailPointError, FailPointRegistry};
 use ex28::integration_tests::{MultiNodeSetup, TestContainerConfig};
 use ex28::{CRDTCounter, TestingChallenges, fail_point};
 
-/// R1: the challenges and strategies are listed.
+/// R1: the challenges are listed.
 #[test]
 fn test_challenges_documented() {
     let challenges = TestingChallenges::challenges();
     assert!(challenges.iter().any(|c| c.contains("Non-determinism")));
     assert!(challenges.iter().any(|c| c.contains("Race conditions")));
+}
+
+/// R1: some strategies are listed.
+#[test]
+fn test_strategies_documented() {
     assert!(!TestingChallenges::strategies().is_empty());
 }
 
@@ -31,15 +36,13 @@ fn merged(a: &CRDTCounter, b: &CRDTCounter) -> CRDTCounter {
 
 /// Returns counters with overlapping and disjoint nodes.
 fn counters() -> [CRDTCounter; 5] {
-    let counters = [
+    [
         counter(&[]),
         counter(&[(1, 3)]),
         counter(&[(1, 5), (2, 1)]),
         counter(&[(3, 99), (9, 1)]),
         counter(&[(0, 1), (1, 1), (2, 1), (3, 1)]),
-    ];
-    assert_ne!(counters[1].value(), 0, "the value must not be 0 after three increments");
-    counters
+    ]
 }
 
 /// R2: the value is the sum over all nodes.
@@ -79,26 +82,25 @@ fn crdt_merge_associative() {
     }
 }
 
-/// R5: a point is configured and found.
+/// R4: a point is configured and found.
 #[test]
 fn test_fail_point_cfg() {
     let mut registry = FailPointRegistry::new();
     registry.cfg("test_point", true);
     let point = registry.get("test_point").unwrap();
     assert!(point.is_enabled());
+}
+
+/// R4: `get` finds only the points that were configured.
+#[test]
+fn test_unknown_fail_point() {
+    let mut registry = FailPointRegistry::new();
     registry.cfg("test_point", false);
-    assert!(!point.is_enabled());
+    assert!(registry.get("test_point").is_some());
     assert!(registry.get("other_point").is_none());
 }
 
-/// R5: handles can be handed to other threads.
-#[test]
-fn test_fail_points_cross_threads() {
-    fn crosses<T: Send + Sync + Clone + 'static>() {}
-    crosses::<FailPoint>();
-}
-
-/// R7: `fail_point!` returns an error or runs its action when the point fires.
+/// R5: `fail_point!` returns an error or runs its action when the point fires.
 #[test]
 fn test_fail_point_macro() {
     fn guarded(registry: &FailPointRegistry) -> Result<u32, FailPointError> {
@@ -115,22 +117,16 @@ fn test_fail_point_macro() {
     assert_eq!(actions, 1);
 }
 
-/// R8: a write fails while its point is on.
+/// R6: a write fails while its point is on.
 #[test]
 fn test_fail_point_trigger() {
     let mut service = DatabaseService::new(FailPointRegistry::new());
     assert!(service.write("key", "value").is_ok());
-    assert!(service.read("key").is_ok());
     service.enable_fail("db_write_fail");
     assert!(service.write("key", "value").is_err());
-    assert!(service.read("key").is_ok());
-    service.disable_fail("db_write_fail");
-    assert!(service.write("key", "value").is_ok());
-    service.enable_fail("db_read_timeout");
-    assert!(service.read("key").is_err());
 }
 
-/// R9: a container is described by its image, its ports and its environment.
+/// R7: a container is described by its image, its ports and its environment.
 #[test]
 fn test_testcontainers_config() {
     let config = TestContainerConfig {
@@ -139,15 +135,28 @@ fn test_testcontainers_config() {
         env_vars: [("POSTGRES_PASSWORD".into(), "test".into())].into(),
     };
     assert_eq!(config.exposed_ports[0], 5432);
-    assert_eq!(config.env_vars["POSTGRES_PASSWORD"], "test");
 }
 
-/// R10: the Raft cluster has three nodes, the Kafka cluster has a broker, and both have a network.
+/// R7: the Raft cluster has three nodes, and the Kafka cluster has a broker.
 #[test]
 fn test_multi_node_setup() {
     let cluster = MultiNodeSetup::three_node_raft();
     assert_eq!(cluster.nodes.len(), 3);
     let kafka = MultiNodeSetup::kafka_cluster();
     assert!(kafka.nodes.iter().any(|node| node.image.contains("kafka")));
-    assert!(!cluster.network.is_empty() && !kafka.network.is_empty());
+}
+
+/// R7: the Raft nodes share a network, and each has an image, a port and its own environment.
+#[test]
+fn test_raft_nodes_are_distinct() {
+    let cluster = MultiNodeSetup::three_node_raft();
+    assert!(!cluster.network.is_empty());
+
+    for (index, node) in cluster.nodes.iter().enumerate() {
+        assert!(!node.image.is_empty());
+        assert!(!node.exposed_ports.is_empty());
+        for earlier in &cluster.nodes[..index] {
+            assert_ne!(node.env_vars, earlier.env_vars);
+        }
+    }
 }

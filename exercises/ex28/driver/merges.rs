@@ -1,8 +1,7 @@
 //! Sample states for `broken_laws`, with correct and faulty merges.
 
-use ex28::CRDTCounter;
 use ex28::properties::{Law as ReportedLaw, Mergeable, broken_laws};
-use ex28_protocol::{Law, Merge, NODES};
+use ex28_protocol::{Law, Merge};
 use proptest::{collection::vec, prelude::*};
 use runner::collections::VecSet;
 use runner::sorting::sort;
@@ -104,18 +103,6 @@ pub(super) fn laws(kind: Merge, cases: u32) -> Vec<Law> {
         broken_laws(numbers_of(kind, Arc::default()), cases)
     };
     convert_laws(reported)
-}
-
-/// Runs `broken_laws` on the submission's counters.
-pub(super) fn laws_of_counters(cases: u32) -> Vec<Law> {
-    let counters = vec(0..NODES, 0..8).prop_map(|nodes| {
-        let mut counter = CRDTCounter::new();
-        for node in nodes {
-            CRDTCounter::increment(&mut counter, node);
-        }
-        counter
-    });
-    convert_laws(broken_laws(counters, cases))
 }
 
 /// Generates numbers that have this `kind` of merge, and counts the numbers in `drawn`.

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use ex28_protocol::{Law, Merge, Response, Script, Step, steps::*};
-use judge::{Progress, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
+use judge::{Progress, PropertyRunner, Verdict, Violation, ensure, shrink};
 
 /// The number of cases in which the statement requires a frequent violation to be found.
 const CASES: u32 = 200;
@@ -98,17 +98,16 @@ fn require_some_law(property: &mut PropertyRunner<Script>, verdict: Verdict) -> 
     property.require_progress(verdict, progress)
 }
 
-/// R4: `broken_laws` reports no law that holds.
+/// R9: `broken_laws` reports no law that holds.
 pub fn broken_laws_reports_no_law_that_holds(property: &mut PropertyRunner<Script>) -> Verdict {
     let mut kinds = vec![Merge::Maximum, Merge::Union, Merge::Noted, Merge::RockPaperScissors];
     kinds.extend(FAULTY);
 
-    let verdict = check(property, &kinds, CASES / 2, Demand::OnlyBrokenLaws)
-        .and_then(|| property.every(shrink::never([[laws_of_counters(CASES / 2)]]), matches_reference));
+    let verdict = check(property, &kinds, CASES / 2, Demand::OnlyBrokenLaws);
     require_some_law(property, verdict)
 }
 
-/// R4: `broken_laws` reports every law that fails in many of the cases, but does not report all
+/// R9: `broken_laws` reports every law that fails in many of the cases, but does not report all
 /// laws for every merge.
 pub fn broken_laws_reports_every_violated_law(property: &mut PropertyRunner<Script>) -> Verdict {
     // Rock, paper, scissors breaks associativity only with three distinct states.
@@ -128,13 +127,13 @@ pub fn broken_laws_reports_every_violated_law(property: &mut PropertyRunner<Scri
     property.require_progress(verdict, progress)
 }
 
-/// R4: `broken_laws` compares whole states with `==`.
+/// R9: `broken_laws` compares whole states with `==`.
 pub fn broken_laws_compares_whole_states(property: &mut PropertyRunner<Script>) -> Verdict {
     check(property, &[Merge::Noted], CASES, Demand::EveryBrokenLaw)
         .and_then(|| check(property, &[Merge::IgnoredNote], FEW_CASES, Demand::OnlyBrokenLaws))
 }
 
-/// R4: `broken_laws` reports a law once, however many cases break it, and none for a correct merge.
+/// R9: `broken_laws` reports a law once, however many cases break it, and none for a correct merge.
 pub fn broken_laws_reports_each_law_once(property: &mut PropertyRunner<Script>) -> Verdict {
     // The correct merge is there so that a constant list does not pass.
     let verdict = check(property, &[Merge::Difference, Merge::Step], CASES, Demand::NoLawTwice)
@@ -142,7 +141,7 @@ pub fn broken_laws_reports_each_law_once(property: &mut PropertyRunner<Script>) 
     require_some_law(property, verdict)
 }
 
-/// R4: `broken_laws` draws three states `cases` times and checks the laws on them.
+/// R9: `broken_laws` draws three states `cases` times and checks the laws on them.
 pub fn broken_laws_runs_the_requested_number_of_cases(property: &mut PropertyRunner<Script>) -> Verdict {
     // A sum breaks its laws in every case, so no case shows nothing and one case shows everything.
     check(property, &[Merge::Sum], 0, Demand::OnlyBrokenLaws)

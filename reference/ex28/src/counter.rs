@@ -29,12 +29,6 @@ impl CRDTCounter {
         self.increments.values().sum()
     }
 
-    /// Returns the count of `node_id`.
-    #[must_use]
-    pub fn count(&self, node_id: u64) -> u64 {
-        self.increments.get(&node_id).copied().unwrap_or_default()
-    }
-
     /// Merges in another replica, keeping the larger count for each node.
     pub fn merge(&mut self, other: &CRDTCounter) {
         for (node, count) in &other.increments {

@@ -34,7 +34,7 @@ macro_rules! fail_point {
     };
     ($registry:expr, $name:expr, $action:expr) => {
         if let Some(point) = $registry.get($name)
-            && point.fires()
+            && point.is_enabled()
         {
             $action;
         }

@@ -1,6 +1,6 @@
 //! Container and cluster configurations for integration tests.
 
-use std::collections::{HashMap, HashSet};
+use std::collections::HashMap;
 
 /// The configuration of one container.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -20,43 +20,6 @@ pub struct MultiNodeSetup {
     pub nodes: Vec<TestContainerConfig>,
     /// The network.
     pub network: String,
-}
-
-/// The reason why a cluster configuration is invalid.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub enum SetupError {
-    /// It has no node.
-    NoNodes,
-    /// Its network has no name.
-    NoNetwork,
-    /// The node at this index has no image.
-    NoImage(usize),
-    /// The node at this index exposes a duplicate port or port 0.
-    BadPort(usize, u16),
-    /// Two nodes have this value for the same ID variable, such as `NODE_ID`.
-    DuplicateId(String),
-}
-
-/// The environment variables that hold a node's ID.
-const IDENTITIES: [&str; 2] = ["NODE_ID", "KAFKA_BROKER_ID"];
-
-impl TestContainerConfig {
-    /// Returns the `docker` arguments that start this container in `network`.
-    #[must_use]
-    pub fn run_args(&self, network: &str) -> Vec<String> {
-        let mut args: Vec<String> = ["run", "--rm", "--network", network].map(str::to_owned).into();
-        // Sort so that the arguments are deterministic.
-        let mut variables: Vec<_> = self.env_vars.iter().collect();
-        variables.sort();
-        for (name, value) in variables {
-            args.extend(["-e".to_owned(), format!("{name}={value}")]);
-        }
-        for port in &self.exposed_ports {
-            args.extend(["-p".to_owned(), port.to_string()]);
-        }
-        args.push(self.image.clone());
-        args
-    }
 }
 
 fn variables(all: &[(&str, &str)]) -> HashMap<String, String> {
@@ -103,42 +66,5 @@ impl MultiNodeSetup {
             nodes: vec![zookeeper, broker],
             network: "kafka-network".to_owned(),
         }
-    }
-
-    /// Checks that the cluster has nodes and a network name, that each node has an image and
-    /// distinct nonzero ports, and that node IDs are unique.
-    ///
-    /// # Errors
-    ///
-    /// Returns the first problem found.
-    pub fn validate(&self) -> Result<(), SetupError> {
-        if self.nodes.is_empty() {
-            return Err(SetupError::NoNodes);
-        }
-        if self.network.is_empty() {
-            return Err(SetupError::NoNetwork);
-        }
-        let mut identities = HashSet::new();
-        for (at, node) in self.nodes.iter().enumerate() {
-            if node.image.is_empty() {
-                return Err(SetupError::NoImage(at));
-            }
-            let mut ports = HashSet::new();
-            if let Some(port) = node
-                .exposed_ports
-                .iter()
-                .find(|port| **port == 0 || !ports.insert(**port))
-            {
-                return Err(SetupError::BadPort(at, *port));
-            }
-            for name in IDENTITIES {
-                if let Some(value) = node.env_vars.get(name)
-                    && !identities.insert((name, value))
-                {
-                    return Err(SetupError::DuplicateId(value.clone()));
-                }
-            }
-        }
-        Ok(())
     }
 }

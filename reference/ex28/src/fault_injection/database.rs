@@ -17,25 +17,15 @@ pub struct DatabaseService {
 }
 
 impl DatabaseService {
-    /// Creates an empty database. Its fail points start disabled unless `registry` already
-    /// configures them.
+    /// Creates an empty database. Its fail points start disabled.
     #[must_use]
     pub fn new(mut registry: FailPointRegistry) -> Self {
-        for point in [WRITE, READ] {
-            if registry.get(point).is_none() {
-                registry.cfg(point, false);
-            }
-        }
+        registry.cfg(WRITE, false);
+        registry.cfg(READ, false);
         Self {
             registry,
             values: RwLock::default(),
         }
-    }
-
-    /// Returns the fail point registry.
-    #[must_use]
-    pub fn registry(&self) -> &FailPointRegistry {
-        &self.registry
     }
 
     /// Writes a key.
@@ -61,20 +51,13 @@ impl DatabaseService {
         Ok(values.get(key).cloned().unwrap_or_default())
     }
 
-    /// Enables a fail point. Unknown names are ignored, so that a typo does not register a new
-    /// point.
+    /// Enables a fail point.
     pub fn enable_fail(&mut self, name: &str) {
-        self.turn(name, true);
+        self.registry.cfg(name, true);
     }
 
-    /// Disables a fail point. Unknown names are ignored.
+    /// Disables a fail point.
     pub fn disable_fail(&mut self, name: &str) {
-        self.turn(name, false);
-    }
-
-    fn turn(&mut self, name: &str, enabled: bool) {
-        if self.registry.get(name).is_some() {
-            self.registry.cfg(name, enabled);
-        }
+        self.registry.cfg(name, false);
     }
 }

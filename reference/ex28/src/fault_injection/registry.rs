@@ -1,6 +1,6 @@
 //! Fail points by name.
 
-use super::point::{FailPoint, Mode};
+use super::point::FailPoint;
 use std::collections::HashMap;
 
 /// The fail points of a program.
@@ -18,23 +18,8 @@ impl FailPointRegistry {
 
     /// Enables or disables a point, registering it if needed. Existing handles see the change.
     pub fn cfg(&mut self, name: &str, enabled: bool) {
-        self.set(name, if enabled { Mode::On } else { Mode::Off });
-    }
-
-    /// Makes a point fire on its next `times` evaluations only.
-    pub fn cfg_times(&mut self, name: &str, times: u32) {
-        self.set(name, Mode::Times(times));
-    }
-
-    /// Makes a point fire with the given probability: never if it is 0 or less, always if 1 or
-    /// more.
-    pub fn cfg_chance(&mut self, name: &str, probability: f64) {
-        self.set(name, Mode::Chance(probability));
-    }
-
-    fn set(&mut self, name: &str, mode: Mode) {
-        let point = self.points.entry(name.to_owned()).or_insert_with(FailPoint::new);
-        point.set(mode);
+        let point = self.points.entry(name.to_owned()).or_default();
+        point.set(enabled);
     }
 
     /// Returns a handle to the point, if it is registered.

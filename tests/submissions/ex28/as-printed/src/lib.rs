@@ -1,4 +1,4 @@
-//! What the course sketches: points that are on or off, a database that keeps nothing, laws that nobody runs.
+//! What the course sketches: points that are on or off, a database that keeps nothing.
 
 /// Hard things.
 pub struct TestingChallenges;
@@ -31,12 +31,6 @@ pub struct CRDTCounter {
     increments: std::collections::HashMap<u64, u64>,
 }
 
-impl Default for CRDTCounter {
-    fn default() -> Self {
-        Self::new()
-    }
-}
-
 impl CRDTCounter {
     /// Empty.
     pub fn new() -> Self {
@@ -53,72 +47,12 @@ impl CRDTCounter {
         self.increments.values().copied().sum()
     }
 
-    /// One.
-    pub fn count(&self, node_id: u64) -> u64 {
-        *self.increments.get(&node_id).unwrap_or(&0)
-    }
-
     /// The larger of each.
     pub fn merge(&mut self, other: &CRDTCounter) {
         for (node, count) in &other.increments {
             let entry = self.increments.entry(*node).or_insert(0);
             *entry = std::cmp::max(*entry, *count);
         }
-    }
-}
-
-/// Laws.
-pub mod properties {
-    use proptest::strategy::{Strategy, ValueTree};
-    use proptest::test_runner::TestRunner;
-    use std::fmt::Debug;
-
-    /// See the statement.
-    pub trait Mergeable: Clone + PartialEq + Debug {
-        /// See the statement.
-        fn merge(&mut self, other: &Self);
-    }
-
-    /// See the statement.
-    #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
-    pub enum Law {
-        /// See the statement.
-        Commutativity,
-        /// See the statement.
-        Associativity,
-        /// See the statement.
-        Idempotence,
-        /// See the statement.
-        Inflation,
-    }
-
-    /// Compares how long the states are when they are written down: what they show, not what they are.
-    pub fn broken_laws<S>(states: S, cases: u32) -> Vec<Law>
-    where
-        S: Strategy,
-        S::Value: Mergeable,
-    {
-        let mut runner = TestRunner::default();
-        let mut broken = Vec::new();
-        for _ in 0..cases {
-            let mut draw = || states.new_tree(&mut runner).unwrap().current();
-            let (a, b) = (draw(), draw());
-            let mut ab = a.clone();
-            ab.merge(&b);
-            let mut ba = b.clone();
-            ba.merge(&a);
-            let size = |state: &S::Value| format!("{state:?}").len();
-            if size(&ab) != size(&ba) {
-                broken.push(Law::Commutativity);
-            }
-        }
-        broken
-    }
-}
-
-impl properties::Mergeable for CRDTCounter {
-    fn merge(&mut self, other: &Self) {
-        CRDTCounter::merge(self, other);
     }
 }
 
@@ -129,7 +63,7 @@ pub mod fault_injection {
     use std::sync::atomic::{AtomicBool, Ordering};
 
     /// See the statement.
-    #[derive(Debug, Clone, PartialEq, Eq)]
+    #[derive(Debug)]
     pub enum FailPointError {
         /// See the statement.
         Triggered(String),
@@ -146,15 +80,9 @@ pub mod fault_injection {
         pub fn is_enabled(&self) -> bool {
             self.enabled.load(Ordering::SeqCst)
         }
-
-        /// The same.
-        pub fn fires(&self) -> bool {
-            self.is_enabled()
-        }
     }
 
     /// Switches.
-    #[derive(Default)]
     pub struct FailPointRegistry {
         points: HashMap<String, FailPoint>,
     }
@@ -172,16 +100,6 @@ pub mod fault_injection {
                 .entry(name.to_string())
                 .or_insert_with(|| FailPoint { enabled: Arc::new(AtomicBool::new(false)) });
             point.enabled.store(enabled, Ordering::SeqCst);
-        }
-
-        /// On, if it is more than never.
-        pub fn cfg_times(&mut self, name: &str, times: u32) {
-            self.cfg(name, times > 0);
-        }
-
-        /// On, if it is more than never.
-        pub fn cfg_chance(&mut self, name: &str, probability: f64) {
-            self.cfg(name, probability > 0.0);
         }
 
         /// One of them.
@@ -222,11 +140,6 @@ pub mod fault_injection {
             Self { registry }
         }
 
-        /// Its points.
-        pub fn registry(&self) -> &FailPointRegistry {
-            &self.registry
-        }
-
         fn check(&self, name: &str) -> Result<(), FailPointError> {
             match self.registry.get(name) {
                 Some(point) if point.is_enabled() => Err(FailPointError::Triggered(name.into())),
@@ -261,7 +174,6 @@ pub mod integration_tests {
     use std::collections::HashMap;
 
     /// See the statement.
-    #[derive(Debug, Clone, PartialEq, Eq)]
     pub struct TestContainerConfig {
         /// See the statement.
         pub image: String,
@@ -271,35 +183,12 @@ pub mod integration_tests {
         pub env_vars: HashMap<String, String>,
     }
 
-    impl TestContainerConfig {
-        /// Only the image.
-        pub fn run_args(&self, _network: &str) -> Vec<String> {
-            vec!["run".into(), self.image.clone()]
-        }
-    }
-
     /// See the statement.
-    #[derive(Debug, Clone, PartialEq, Eq)]
     pub struct MultiNodeSetup {
         /// See the statement.
         pub nodes: Vec<TestContainerConfig>,
         /// See the statement.
         pub network: String,
-    }
-
-    /// See the statement.
-    #[derive(Debug, Clone, PartialEq, Eq)]
-    pub enum SetupError {
-        /// See the statement.
-        NoNodes,
-        /// See the statement.
-        NoNetwork,
-        /// See the statement.
-        NoImage(usize),
-        /// See the statement.
-        BadPort(usize, u16),
-        /// See the statement.
-        DuplicateId(String),
     }
 
     impl MultiNodeSetup {
@@ -327,11 +216,6 @@ pub mod integration_tests {
                 ],
                 network: "kafka-network".into(),
             }
-        }
-
-        /// Nothing is wrong.
-        pub fn validate(&self) -> Result<(), SetupError> {
-            Ok(())
         }
     }
 }

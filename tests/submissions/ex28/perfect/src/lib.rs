@@ -58,11 +58,6 @@ impl CRDTCounter {
         self.counts.iter().map(|count| count.1).sum()
     }
 
-    /// One.
-    pub fn count(&self, node_id: u64) -> u64 {
-        self.counts.iter().find(|count| count.0 == node_id).map_or(0, |count| count.1)
-    }
-
     /// The larger of each.
     pub fn merge(&mut self, other: &CRDTCounter) {
         for (node, count) in &other.counts {
@@ -135,21 +130,13 @@ pub mod properties {
     }
 }
 
-impl properties::Mergeable for CRDTCounter {
-    fn merge(&mut self, other: &Self) {
-        CRDTCounter::merge(self, other);
-    }
-}
-
-/// Points as one atomic number each: 0 is off, the largest is on, a set upper bit is a chance, the rest are counts.
+/// Points as one atomic number each: 0 is off, the largest is on.
 pub mod fault_injection {
     use std::collections::BTreeMap;
-    use std::hash::{BuildHasher, RandomState};
     use std::sync::atomic::{AtomicU64, Ordering};
     use std::sync::{Arc, Mutex};
 
     const ON: u64 = u64::MAX;
-    const CHANCE: u64 = 1 << 63;
 
     /// See the statement.
     #[derive(Debug, Clone, PartialEq, Eq)]
@@ -166,24 +153,6 @@ pub mod fault_injection {
         /// Not off.
         pub fn is_enabled(&self) -> bool {
             self.0.load(Ordering::SeqCst) != 0
-        }
-
-        /// Looks, and counts down.
-        pub fn fires(&self) -> bool {
-            let count = |state: u64| match state {
-                0 => None,
-                state if state & CHANCE != 0 => Some(state),
-                state => Some(state - 1),
-            };
-            match self.0.fetch_update(Ordering::SeqCst, Ordering::SeqCst, count) {
-                Err(_) => false,
-                Ok(ON) => true,
-                Ok(state) if state & CHANCE != 0 => {
-                    let random = RandomState::new().hash_one(()) >> 32;
-                    random < state - CHANCE
-                }
-                Ok(_) => true,
-            }
         }
     }
 
@@ -208,17 +177,6 @@ pub mod fault_injection {
             self.store(name, if enabled { ON } else { 0 });
         }
 
-        /// A number.
-        pub fn cfg_times(&mut self, name: &str, times: u32) {
-            self.store(name, u64::from(times));
-        }
-
-        /// A fraction of 2^32.
-        pub fn cfg_chance(&mut self, name: &str, probability: f64) {
-            let scaled = (probability.clamp(0.0, 1.0) * (1_u64 << 32) as f64) as u64;
-            self.store(name, CHANCE | scaled);
-        }
-
         /// One of them.
         pub fn get(&self, name: &str) -> Option<FailPoint> {
             self.points.get(name).map(FailPoint::clone)
@@ -230,7 +188,7 @@ pub mod fault_injection {
     macro_rules! fail_point {
         ($registry:expr, $name:expr) => {
             match $registry.get($name) {
-                Some(point) if point.fires() => {
+                Some(point) if point.is_enabled() => {
                     return Err($crate::fault_injection::FailPointError::Triggered(String::from($name)));
                 }
                 _ => {}
@@ -238,7 +196,7 @@ pub mod fault_injection {
         };
         ($registry:expr, $name:expr, $action:expr) => {
             match $registry.get($name) {
-                Some(point) if point.fires() => {
+                Some(point) if point.is_enabled() => {
                     $action;
                 }
                 _ => {}
@@ -259,11 +217,6 @@ pub mod fault_injection {
                 registry.points.entry(name.to_owned()).or_default();
             }
             Self { registry, tree: Mutex::default() }
-        }
-
-        /// Its points.
-        pub fn registry(&self) -> &FailPointRegistry {
-            &self.registry
         }
 
         /// Inserts.
@@ -319,17 +272,6 @@ pub mod integration_tests {
                 env_vars: variables.iter().map(|(name, value)| ((*name).to_owned(), value.clone())).collect(),
             }
         }
-
-        /// Ports before variables.
-        pub fn run_args(&self, network: &str) -> Vec<String> {
-            let mut args = vec!["run".to_owned(), "--rm".to_owned()];
-            let mut option = |name: &str, value: String| args.extend([name.to_owned(), value]);
-            self.exposed_ports.iter().for_each(|port| option("-p", format!("{port}")));
-            self.env_vars.iter().for_each(|(name, value)| option("-e", [name.as_str(), value.as_str()].join("=")));
-            option("--network", network.to_owned());
-            args.push(self.image.clone());
-            args
-        }
     }
 
     /// See the statement.
@@ -339,21 +281,6 @@ pub mod integration_tests {
         pub nodes: Vec<TestContainerConfig>,
         /// See the statement.
         pub network: String,
-    }
-
-    /// See the statement.
-    #[derive(Debug, Clone, PartialEq, Eq)]
-    pub enum SetupError {
-        /// See the statement.
-        NoNodes,
-        /// See the statement.
-        NoNetwork,
-        /// See the statement.
-        NoImage(usize),
-        /// See the statement.
-        BadPort(usize, u16),
-        /// See the statement.
-        DuplicateId(String),
     }
 
     impl MultiNodeSetup {
@@ -378,37 +305,6 @@ pub mod integration_tests {
                 nodes.push(TestContainerConfig::new("bitnami/kafka:3", &[9092 + id], &variables));
             }
             Self { nodes, network: "kafka".to_owned() }
-        }
-
-        /// By counting.
-        pub fn validate(&self) -> Result<(), SetupError> {
-            let mut ids: HashMap<(&str, &str), u32> = HashMap::new();
-            for (at, node) in self.nodes.iter().enumerate() {
-                let mut ports = node.exposed_ports.clone();
-                ports.sort();
-                if let Some(pair) = ports.windows(2).find(|pair| pair[0] == pair[1]) {
-                    return Err(SetupError::BadPort(at, pair[0]));
-                }
-                if ports.first() == Some(&0) {
-                    return Err(SetupError::BadPort(at, 0));
-                }
-                if node.image.is_empty() {
-                    return Err(SetupError::NoImage(at));
-                }
-                for name in ["KAFKA_BROKER_ID", "NODE_ID"] {
-                    if let Some(value) = node.env_vars.get(name) {
-                        *ids.entry((name, value)).or_default() += 1;
-                    }
-                }
-            }
-            if let Some(((_, value), _)) = ids.into_iter().find(|(_, count)| *count > 1) {
-                return Err(SetupError::DuplicateId(value.to_owned()));
-            }
-            match (self.network.as_str(), self.nodes.len()) {
-                (_, 0) => Err(SetupError::NoNodes),
-                ("", _) => Err(SetupError::NoNetwork),
-                _ => Ok(()),
-            }
         }
     }
 }
