@@ -1,5 +1,6 @@
 //! Executes protocol steps on the API of the exercise.
 
+mod clock;
 mod cluster;
 mod convert;
 mod describe;
@@ -11,8 +12,8 @@ use cluster::Cluster;
 use convert::{id, known_peers, member_as_update, sorted_metadata, to_member, to_message, to_record, to_update};
 use ex04::{GossipMessage, Member, MemberUpdate};
 use ex04_protocol::{
-    Action, AliveMembers, Answers, Config, Mesh, Metadata, Outdated, Peer, PingReq, Record, Request, SELF, State,
-    Update, Wait, address, peer_named,
+    Action, AliveMembers, Answers, Config, LONGEST_WAIT, Mesh, Metadata, Outdated, Peer, PingReq, Record, Request,
+    SELF, State, Update, Wait, address, peer_named,
 };
 use runner::sorting::sort;
 use single::Single;
@@ -48,12 +49,6 @@ impl Mesh for Driver {
         self.single = Single::new(config);
     }
 
-    fn bootstrap(&mut self, seeds: Vec<Peer>) -> Vec<Action> {
-        let addresses = seeds.into_iter().map(address).collect();
-        let actions = self.single.node.bootstrap(addresses);
-        self.single.perform_all(actions)
-    }
-
     fn sync(&mut self, updates: Vec<Update>) -> Vec<Action> {
         let from = ex04_protocol::sender(&updates);
         let members = updates.into_iter().map(to_member).collect();
@@ -80,6 +75,19 @@ impl Mesh for Driver {
     fn pass(&mut self, rounds: u16) -> Vec<Action> {
         let mut actions = Vec::new();
         for _ in 0..rounds {
+            actions.extend(self.single.run_round());
+        }
+        actions
+    }
+
+    fn pass_until_gone(&mut self, peer: Peer) -> Vec<Action> {
+        let is_active = |member: &Update| member.peer == peer && matches!(member.state, State::Alive | State::Suspect);
+
+        let mut actions = Vec::new();
+        for _ in 0..LONGEST_WAIT {
+            if !known_peers(&self.single.node, SELF).iter().any(is_active) {
+                break;
+            }
             actions.extend(self.single.run_round());
         }
         actions
@@ -118,11 +126,6 @@ impl Mesh for Driver {
         Some(to_record(&member_as_update(member.clone())))
     }
 
-    fn last_sent(&mut self, peer: Peer) -> Option<Record> {
-        let latest = self.single.sent.iter().rfind(|update| update.id == id(peer));
-        latest.map(to_record)
-    }
-
     fn receive(&mut self, source: Peer, request: Request) -> Vec<Action> {
         self.single.deliver(source, to_message(request))
     }
@@ -135,15 +138,6 @@ impl Mesh for Driver {
         self.single.wait(ms)
     }
 
-    fn timer(&mut self, name: String) -> Option<u64> {
-        self.single.time_left(&name)
-    }
-
-    fn leave(&mut self) -> Vec<Action> {
-        let actions = self.single.node.leave();
-        self.single.perform_all(actions)
-    }
-
     fn members(&mut self) -> Vec<Update> {
         known_peers(&self.single.node, SELF)
     }
@@ -154,24 +148,18 @@ impl Mesh for Driver {
 
     fn alive_members(&mut self) -> AliveMembers {
         let members = self.single.node.alive_members();
-        let size_agrees = self.single.node.cluster_size() == members.len();
 
         let mut peers: Vec<Peer> = members.iter().map(|member| peer_named(&member.id.0)).collect();
         peers.retain(|peer| *peer != SELF);
         sort(&mut peers);
-        AliveMembers { peers, size_agrees }
-    }
 
-    fn select(&mut self, exclude: Vec<Peer>, count: u16) -> Vec<Peer> {
-        self.single.select(&exclude, usize::from(count))
+        let size = self.single.node.cluster_size();
+        let size_agrees = size == peers.len() || size == peers.len() + 1;
+        AliveMembers { peers, size_agrees }
     }
 
     fn cluster(&mut self, members: u16, config: Config) {
         self.cluster = Some(Cluster::connected(members, config));
-    }
-
-    fn seeded(&mut self, members: u16) {
-        self.cluster = Some(Cluster::seeded(members));
     }
 
     fn run(&mut self, rounds: u16) -> Option<Outdated> {
@@ -188,6 +176,10 @@ impl Mesh for Driver {
         views::wait_for_metadata(cluster, member)
     }
 
+    fn accuse(&mut self, member: Peer) {
+        self.current_cluster().accuse(member);
+    }
+
     fn kill(&mut self, member: Peer) {
         self.current_cluster().kill(member);
     }
@@ -202,9 +194,5 @@ impl Mesh for Driver {
 
     fn until_met(&mut self) -> Wait {
         views::wait_until_all_know_all(self.current_cluster())
-    }
-
-    fn count_repeats(&mut self, member: Peer, rounds: u16) -> u16 {
-        self.current_cluster().count_repeats(member, rounds)
     }
 }

@@ -2,13 +2,11 @@
 //!
 //! An ordinary check plays `scenario`s, which are fixed scripts with expectations, and may also
 //! generate scripts. The critical checks of a single member, in `safety` and `detection`, run
-//! generated `histories`, and `model` knows which records are safe. `own_updates`, `convergence` and
-//! `relays` have the other critical checks. `notes.md` lists the designs that must pass.
+//! generated `histories`, and `model` knows which records are safe.
+//! `notes.md` lists the designs that must pass.
 
 mod bounds;
-mod bursts;
 mod cluster;
-mod convergence;
 mod detection;
 mod failures;
 mod gossip;
@@ -19,11 +17,8 @@ mod metadata;
 mod model;
 mod notifications;
 mod own_updates;
-mod precedence;
-mod precedence_scenarios;
 mod probes;
 mod progress;
-mod refutation;
 mod relays;
 mod retention;
 mod safety;
@@ -35,11 +30,6 @@ use ex04_protocol::{Peer, SPECIAL_NAMES, Script};
 
 judge::main!(crate::driver::Driver);
 
-/// More peers than a set of 64 bits holds.
-const PAST_A_WORD: Peer = 70;
-/// More peers than a byte can count.
-const PAST_A_BYTE: Peer = 257;
-
 // The peers of fixed scripts, named as in reports. Most updates come from p1 and are about p2.
 const P1: Peer = 1;
 const P2: Peer = 2;
@@ -48,12 +38,8 @@ const P4: Peer = 4;
 const P5: Peer = 5;
 const P6: Peer = 6;
 const P7: Peer = 7;
-const P8: Peer = 8;
-const P9: Peer = 9;
 const P10: Peer = 10;
 
 // Peers whose names resemble `p1`.
-const UPPERCASE: Peer = SPECIAL_NAMES[0].0;
-const WITH_UNDERSCORES: Peer = SPECIAL_NAMES[1].0;
-const WITH_PUNCTUATION: Peer = SPECIAL_NAMES[2].0;
-const LIKE_A_TIMER: Peer = SPECIAL_NAMES[3].0;
+const WITH_UNDERSCORES: Peer = SPECIAL_NAMES[0].0;
+const WITH_PUNCTUATION: Peer = SPECIAL_NAMES[1].0;

@@ -15,14 +15,19 @@ pub type Peer = u16;
 /// The single member under test.
 pub const SELF: Peer = 0;
 
-/// The default probe interval, in milliseconds.
-pub const INTERVAL: u64 = 1000;
+/// The default probe interval, in milliseconds. No script lasts so long in real time, so a member
+/// that reads the real clock is never early.
+pub const INTERVAL: u64 = 10_000;
+
+/// The probe interval of scripts that wait for a timeout, in milliseconds. If the submission reads
+/// the real clock, the driver lets these intervals pass in real time too.
+pub const SHORT_INTERVAL: u64 = 5;
 
 /// The number of probe timeouts that fit in a probe interval.
 pub const TIMEOUTS_PER_INTERVAL: u64 = 5;
 
-/// The most rounds for which a step waits for a cluster.
-pub const LONGEST_WAIT: u16 = 400;
+/// The most rounds for which a step waits.
+pub const LONGEST_WAIT: u16 = 150;
 
 /// The port of peers with an even number. The other peers use the next port.
 const EVEN_PORT: u16 = 9000;
@@ -54,7 +59,7 @@ pub struct Update {
     pub incarnation: u64,
 }
 
-/// A `GossipAction` other than a timer.
+/// A `GossipAction` that the checks look at.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Action {
     /// Sends a `Ping` to this peer.
@@ -89,8 +94,6 @@ pub enum Action {
         /// The members, sorted.
         members: Vec<Update>,
     },
-    /// Sends a `SyncRequest` to this peer.
-    SyncRequest(Peer),
     /// A `MembershipChange`.
     Changed {
         /// The member.
@@ -127,7 +130,17 @@ impl Default for Config {
             suspicion: 2,
             fanout: 3,
             piggyback: 10,
-            retention: 1000,
+            retention: 60_000,
+        }
+    }
+}
+
+impl Config {
+    /// Returns this configuration with [`SHORT_INTERVAL`].
+    pub fn with_short_interval(self) -> Self {
+        Self {
+            interval: SHORT_INTERVAL,
+            ..self
         }
     }
 }
@@ -141,10 +154,6 @@ pub enum Answers {
     ToOthers,
     /// It never answers.
     Never,
-    /// It answers a `Ping` with the previous `seq`.
-    WithWrongSeq,
-    /// Another member answers its `Ping`, with the right `seq`.
-    WithWrongName,
 }
 
 /// A `Member` or `MemberUpdate` with all its fields.
@@ -181,8 +190,6 @@ pub enum Request {
     },
     /// A `PingReq`.
     PingReq(PingReq),
-    /// A `SyncRequest` from this peer.
-    Sync(Peer),
 }
 
 /// The results of `alive_members` and `cluster_size`.
@@ -190,7 +197,7 @@ pub enum Request {
 pub struct AliveMembers {
     /// The live members other than the local one, sorted.
     pub peers: Vec<Peer>,
-    /// Whether `cluster_size` is the length of `alive_members`.
+    /// Whether `cluster_size` is their number, with or without the local member.
     pub size_agrees: bool,
 }
 
@@ -214,15 +221,8 @@ pub struct Outdated {
     pub state: Option<State>,
 }
 
-/// Peers whose names are easily confused with `p0`, `p1` or the name of a timer.
-pub const SPECIAL_NAMES: [(Peer, &str); 6] = [
-    (2000, "P1"),
-    (2001, "rack_2_p1"),
-    (2002, "p1:é-b.c"),
-    (2003, "probe_timeout_p1"),
-    (2004, "P0"),
-    (2005, "p00"),
-];
+/// Peers whose names are easily misread in the name of a timer.
+pub const SPECIAL_NAMES: [(Peer, &str); 2] = [(2001, "rack_2_p1"), (2002, "p1:é-b.c")];
 
 /// Returns the name of a peer: `p` and its number, unless the peer has a special name.
 pub fn name(peer: Peer) -> String {
@@ -290,8 +290,6 @@ runner::protocol! {
     pub trait Mesh {
         /// Replaces the member with a new one.
         fn configure(config: Config) => "let mut node = GossipProtocol::new(p0, addr(p0), {config:?});";
-        /// Calls `bootstrap`.
-        fn bootstrap(seeds: Vec<Peer>) -> Vec<Action> => "node.bootstrap(/* addresses of {seeds:?} */)";
         /// Delivers a `Sync` from its [`sender`].
         fn sync(updates: Vec<Update>) -> Vec<Action> => {
             format!("node.handle_message(addr({}), Sync {{ members: {updates:?} }})", name(sender(updates)))
@@ -306,6 +304,8 @@ runner::protocol! {
         fn behave(peer: Peer, answers: Answers) => { format!("// {} answers probes: {answers:?}", name(*peer)) };
         /// Runs some rounds.
         fn pass(rounds: u16) -> Vec<Action> => "// {rounds} times: node.tick(), Acks of the peers that answer (all, by default), due timers";
+        /// Runs up to [`LONGEST_WAIT`] rounds, while `peer` is listed as `Alive` or `Suspect`.
+        fn pass_until_gone(peer: Peer) -> Vec<Action> => { format!("// up to {LONGEST_WAIT} rounds, while {} is Alive or Suspect", name(*peer)) };
         /// Calls `update_metadata`.
         fn update_metadata(key: String, value: String) -> Vec<Action> => "node.update_metadata({key:?}, {value:?})";
         /// Returns a peer's metadata.
@@ -316,39 +316,29 @@ runner::protocol! {
         fn sync_record(record: Record) => "node.handle_message(addr(p1), Sync {{ members: [{record:?}] }});";
         /// Returns the entry of `all_members` for a peer.
         fn stored(peer: Peer) -> Option<Record> => "node.all_members() /* the entry of p{peer} */";
-        /// Returns the record about a peer in the latest `Gossip` or `Sync` that had one.
-        fn last_sent(peer: Peer) -> Option<Record> => "/* the latest record about p{peer} that node sent */";
         /// Delivers a request from the address of `source`. Peers answer when time next passes.
         fn receive(source: Peer, request: Request) -> Vec<Action> => "node.handle_message(addr(p{source}), {request:?})";
         /// Ticks and delivers the peers' answers. No time passes.
         fn tick() -> Vec<Action> => "node.tick() /* then the answers of peers */";
         /// Advances the time without a tick.
         fn wait(ms: u64) -> Vec<Action> => "node.handle_timer(..) /* for each timer due in the next {ms} ms */";
-        /// Returns the milliseconds left on a timer.
-        fn timer(name: String) -> Option<u64> => "/* the delay of the timer {name:?}, in ms */";
-        /// Calls `leave`.
-        fn leave() -> Vec<Action> => "node.leave()";
         /// Returns the other members, sorted.
         fn members() -> Vec<Update> => "node.all_members()";
         /// Whether a member is alive.
         fn is_alive(peer: Peer) -> bool => "node.is_alive(p{peer})";
         /// Calls `alive_members` and `cluster_size`.
-        fn alive_members() -> AliveMembers => "(node.alive_members(), node.cluster_size() == node.alive_members().len())";
-        /// Calls `select_random`.
-        fn select(exclude: Vec<Peer>, count: u16) -> Vec<Peer> => "node.select_random(/* {exclude:?} */, {count})";
+        fn alive_members() -> AliveMembers => "(node.alive_members(), node.cluster_size())";
 
         /// A new cluster whose members know each other.
         fn cluster(members: u16, config: Config) => "/* {members} members that know each other, {config:?} */";
-        /// A new cluster whose members know the first one only, as a seed.
-        fn seeded(members: u16) => {
-            format!("/* {members} members that bootstrap from p0, {:?} */", roomy_config(*members))
-        };
         /// Runs some rounds. Returns the first record other than `Alive` that is seen after a round.
         fn run(rounds: u16) -> Option<Outdated> => "// {rounds} rounds";
         /// Adds a member with the next free number, which bootstraps from `seed`.
         fn join(seed: Peer) => "// a new member calls bootstrap(vec![addr(p{seed})])";
         /// Changes a member's metadata, and waits until all running members have the metadata.
         fn spread(member: Peer) -> Wait => "p{member}.update_metadata(..); // rounds until all know";
+        /// Tells a member that p0 suspects it.
+        fn accuse(member: Peer) => "// p{member} receives a Gossip from p0 in which it is Suspect";
         /// Stops a member.
         fn kill(member: Peer) => "// p{member} stops";
         /// Lets a member leave, and stops the member.
@@ -357,8 +347,6 @@ runner::protocol! {
         fn until(member: Peer, state: State) -> Wait => "// rounds until all see p{member} as {state:?}";
         /// Waits until all running members see each other as `Alive`, with the latest metadata.
         fn until_met() -> Wait => "// rounds until all know all, with their metadata";
-        /// Returns the most rounds in which any member sends the same update about `member`.
-        fn count_repeats(member: Peer, rounds: u16) -> u16 => "// {rounds} rounds: the most in which one update about p{member} is repeated";
     }
     setup = implicit_setup;
 }
@@ -392,7 +380,6 @@ impl fmt::Debug for Action {
             Self::PingReq { to, target } => write!(f, "to p{to}: PingReq about p{target}"),
             Self::Gossip { to, updates } => write!(f, "to p{to}: Gossip {updates:?}"),
             Self::Sync { to, members } => write!(f, "to p{to}: Sync {members:?}"),
-            Self::SyncRequest(to) => write!(f, "to p{to}: SyncRequest"),
             Self::Changed { peer, old, new } => write!(f, "p{peer}: {old:?} -> {new:?}"),
         }
     }
@@ -410,7 +397,6 @@ impl fmt::Debug for Request {
         match self {
             Self::Ping { from, seq } => write!(f, "Ping {{ seq: {seq}, from: p{from} }}"),
             Self::PingReq(request) => write!(f, "{request:?}"),
-            Self::Sync(from) => write!(f, "SyncRequest {{ from: p{from} }}"),
         }
     }
 }

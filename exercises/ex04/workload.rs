@@ -1,4 +1,4 @@
-//! Budget workloads: one member of a large cluster handles messages and ticks.
+//! The workload of the budget: one member of a large cluster handles messages and ticks.
 
 use ex04::{GossipAction, GossipConfig, GossipMessage, GossipProtocol, Member, MemberId, MemberState, MemberUpdate};
 use runner::Work;
@@ -6,7 +6,7 @@ use std::collections::HashMap;
 use std::net::{Ipv4Addr, SocketAddr};
 use std::time::Instant;
 
-runner::workloads! { hear, tick }
+runner::workloads! { tick }
 
 fn address(number: usize) -> SocketAddr {
     SocketAddr::from((Ipv4Addr::LOCALHOST, 1024 + number as u16))
@@ -30,7 +30,11 @@ fn round(node: &mut GossipProtocol) -> bool {
 
 /// A member that knows `size` others.
 fn member_of(size: usize) -> GossipProtocol {
-    let mut node = GossipProtocol::new(MemberId("local".to_owned()), address(0), GossipConfig::default());
+    let config = GossipConfig {
+        max_piggyback: size,
+        ..GossipConfig::default()
+    };
+    let mut node = GossipProtocol::new(MemberId("local".to_owned()), address(0), config);
     let member = |number: usize| Member {
         id: MemberId(format!("member-{number}")),
         address: address(number),
@@ -41,15 +45,15 @@ fn member_of(size: usize) -> GossipProtocol {
     };
     let members = (1..=size).map(member).collect();
     node.handle_message(address(1), GossipMessage::Sync { members });
-    // Drain the gossip queue: at most 4 log2 n + 4 ticks per update, ten updates at a time.
-    for _ in 0..size * 6 {
+    // Let the gossip about the arrivals end.
+    for _ in 0..64 {
         round(&mut node);
     }
     node
 }
 
-/// Delivers ten known updates and a `Ping`. Returns the number of responses.
-fn hear(size: usize) -> Work {
+/// Delivers ten known updates, and runs a round. Returns 1 if the tick did anything.
+fn tick(size: usize) -> Work {
     let mut node = member_of(size);
     let mut next = 0;
     runner::work(move || {
@@ -65,14 +69,6 @@ fn hear(size: usize) -> Work {
         });
         let updates = updates.collect();
         node.handle_message(address(1), GossipMessage::Gossip { updates });
-        let from = MemberId("member-1".to_owned());
-        let answers = node.handle_message(address(1), GossipMessage::Ping { seq: 1, from });
-        u64::from(!answers.is_empty())
+        u64::from(round(&mut node))
     })
-}
-
-/// Ticks and acknowledges the probe. Returns 1 if a member was probed.
-fn tick(size: usize) -> Work {
-    let mut node = member_of(size);
-    runner::work(move || u64::from(round(&mut node)))
 }

@@ -1,16 +1,17 @@
 //! A simulated cluster: messages arrive at once and in order, timers run on virtual time.
 
-use super::convert::{id, summarize, to_config, to_member};
+use super::clock::Clock;
+use super::convert::{id, to_config, to_member, to_update};
 use super::describe::{describe_view, label};
 use super::timers::{Expired, Timers};
-use ex04::{GossipAction, GossipMessage, GossipProtocol, MemberUpdate};
-use ex04_protocol::{Config, INTERVAL, Peer, State, Update, address, name, peer_at, roomy_config};
-use runner::collections::{VecMap, VecSet};
+use ex04::{GossipAction, GossipMessage, GossipProtocol};
+use ex04_protocol::{Config, Peer, State, Update, address, name, peer_at};
 use runner::network::{Envelope, Network};
-use runner::sorting::sort;
 
-/// The metadata key whose value a member changes.
-pub(super) const VERSION_KEY: &str = "version";
+/// Returns the metadata key under which a member publishes `version`. Two keys take turns.
+pub(super) fn version_key(version: u32) -> String {
+    format!("k{}", version % 2)
+}
 
 /// Messages delivered per event before an endless exchange is cut short.
 const MAX_DELIVERIES: u32 = 200_000;
@@ -20,26 +21,15 @@ pub(super) struct Cluster {
     nodes: Vec<Node>,
     config: Config,
     network: Network<Peer, GossipMessage>,
-    /// The virtual time, in milliseconds.
-    now: u64,
-    /// For each sender and update, the rounds in which the sender gossiped the update.
-    gossip_rounds: VecMap<(Peer, Update), VecSet<u64>>,
+    clock: Clock,
 }
 
 /// A member of the cluster.
 pub(super) struct Node {
     pub(super) protocol: GossipProtocol,
-    /// The number of metadata changes so far, which is also the value of [`VERSION_KEY`].
+    /// The number of metadata changes so far.
     pub(super) version: u32,
     timers: Timers,
-}
-
-/// An expired timer of a member. The earlier deadline sorts first.
-#[derive(PartialEq, Eq, PartialOrd, Ord)]
-struct DueTimer {
-    deadline: u64,
-    owner: Peer,
-    name: String,
 }
 
 impl Cluster {
@@ -48,8 +38,7 @@ impl Cluster {
             nodes: Vec::new(),
             config: Config::default(),
             network: Network::new(name, label),
-            now: 0,
-            gossip_rounds: VecMap::new(),
+            clock: Clock::default(),
         }
     }
 
@@ -57,6 +46,7 @@ impl Cluster {
     pub(super) fn connected(size: u16, config: Config) -> Self {
         let mut cluster = Self {
             config,
+            clock: Clock::new(config),
             ..Self::empty()
         };
         for _ in 0..size {
@@ -76,19 +66,6 @@ impl Cluster {
             let sender = if receiver == 0 { 1 } else { 0 };
             cluster.network.send(sender, receiver, GossipMessage::Sync { members });
             cluster.deliver_all();
-        }
-        cluster
-    }
-
-    /// Creates members that know only the address of p0.
-    pub(super) fn seeded(size: u16) -> Self {
-        let mut cluster = Self {
-            config: roomy_config(size),
-            ..Self::empty()
-        };
-        let seed = cluster.add_node();
-        for _ in 1..size {
-            cluster.join(seed);
         }
         cluster
     }
@@ -138,26 +115,14 @@ impl Cluster {
         for action in actions {
             match action {
                 GossipAction::Send { to, message } => {
-                    if let GossipMessage::Gossip { updates } = &message {
-                        self.record_gossip(actor, updates);
-                    }
                     self.network.send(actor, peer_at(to), message);
                 }
                 GossipAction::ScheduleTimer { name, delay } => {
-                    let deadline = self.now + delay.as_millis() as u64;
+                    let deadline = self.clock.deadline(delay);
                     self.node_mut(actor).timers.start(name, deadline);
                 }
-                GossipAction::MembershipChange { .. } => {}
+                _ => {}
             }
-        }
-    }
-
-    /// Records that `sender` has gossiped `updates` in the current round.
-    fn record_gossip(&mut self, sender: Peer, updates: &[MemberUpdate]) {
-        let round = self.now / INTERVAL;
-        for update in updates {
-            let rounds = self.gossip_rounds.entry((sender, summarize(update))).or_default();
-            rounds.insert(round);
         }
     }
 
@@ -183,35 +148,41 @@ impl Cluster {
             self.deliver_all();
         }
 
-        let end = self.now + INTERVAL;
-        loop {
-            let timers = self.pop_due_timers(end);
-            if timers.is_empty() {
-                break;
-            }
-
-            for timer in timers {
-                self.now = self.now.max(timer.deadline);
-                let actions = self.node_mut(timer.owner).protocol.handle_timer(&timer.name);
-                self.perform(timer.owner, actions);
-                self.deliver_all();
-            }
+        let end = self.clock.now + self.config.interval;
+        while let Some((owner, timer)) = self.pop_next_timer(end) {
+            self.clock.advance_to(timer.deadline);
+            let actions = self.node_mut(owner).protocol.handle_timer(&timer.name);
+            self.perform(owner, actions);
+            self.deliver_all();
         }
-        self.now = end;
+        self.clock.advance_to(end);
     }
 
-    /// Removes the earliest timer of each running member if the timer expires by `end`. Returns
-    /// these timers, earliest first.
-    fn pop_due_timers(&mut self, end: u64) -> Vec<DueTimer> {
-        let mut timers = Vec::new();
-        for owner in self.running() {
-            if let Some(Expired { deadline, name }) = self.node_mut(owner).timers.pop_expired(end) {
-                timers.push(DueTimer { deadline, owner, name });
-            }
-        }
+    /// Removes the earliest timer of any running member, if the timer expires by `end`.
+    fn pop_next_timer(&mut self, end: u64) -> Option<(Peer, Expired)> {
+        let owner = self
+            .running()
+            .into_iter()
+            .min_by_key(|peer| self.node(*peer).timers.next_deadline())?;
+        let timer = self.node_mut(owner).timers.pop_expired(end)?;
+        Some((owner, timer))
+    }
 
-        sort(&mut timers);
-        timers
+    /// Tells `member` that it is suspected, at the incarnation that p0 knows.
+    pub(super) fn accuse(&mut self, member: Peer) {
+        let Some(accuser) = self.nodes.first() else { return };
+        let records = accuser.protocol.all_members();
+        let Some(record) = records.into_iter().find(|record| record.id == id(member)) else {
+            return;
+        };
+
+        let updates = vec![to_update(Update {
+            peer: member,
+            state: State::Suspect,
+            incarnation: record.incarnation,
+        })];
+        self.network.send(0, member, GossipMessage::Gossip { updates });
+        self.deliver_all();
     }
 
     /// Lets `member` publish its next version as metadata.
@@ -224,7 +195,7 @@ impl Cluster {
         node.version += 1;
         let actions = node
             .protocol
-            .update_metadata(VERSION_KEY.to_owned(), node.version.to_string());
+            .update_metadata(version_key(node.version), node.version.to_string());
 
         self.perform(member, actions);
         self.deliver_all();
@@ -244,22 +215,5 @@ impl Cluster {
         self.perform(member, actions);
         self.network.crash(member);
         self.deliver_all();
-    }
-
-    /// Runs `rounds` rounds. Returns the most rounds in which one sender gossiped the same update
-    /// about `member`.
-    pub(super) fn count_repeats(&mut self, member: Peer, rounds: u16) -> u16 {
-        self.gossip_rounds.clear();
-        for _ in 0..rounds {
-            self.run_round();
-        }
-
-        let mut most = 0;
-        for ((_, update), rounds_sent) in self.gossip_rounds.iter() {
-            if update.peer == member {
-                most = most.max(rounds_sent.len());
-            }
-        }
-        most as u16
     }
 }

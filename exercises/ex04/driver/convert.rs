@@ -12,6 +12,7 @@ pub(super) fn id(peer: Peer) -> MemberId {
     MemberId(name(peer))
 }
 
+#[allow(clippy::needless_update, reason = "a submission may have more settings")]
 pub(super) fn to_config(config: Config) -> GossipConfig {
     GossipConfig {
         probe_interval: config.interval,
@@ -21,6 +22,7 @@ pub(super) fn to_config(config: Config) -> GossipConfig {
         fanout: usize::from(config.fanout),
         max_piggyback: usize::from(config.piggyback),
         dead_retention: u64::from(config.retention) * config.interval,
+        ..GossipConfig::default()
     }
 }
 
@@ -29,7 +31,7 @@ pub(super) fn from_state(state: MemberState) -> State {
         MemberState::Alive => State::Alive,
         MemberState::Suspect => State::Suspect,
         MemberState::Dead => State::Dead,
-        MemberState::Left => State::Left,
+        _ => State::Left,
     }
 }
 
@@ -73,7 +75,6 @@ pub(super) fn to_message(request: Request) -> GossipMessage {
             from: id(request.from),
             target: id(request.target),
         },
-        Request::Sync(from) => GossipMessage::SyncRequest { from: id(from) },
     }
 }
 

@@ -1,26 +1,24 @@
 //! Runs a single member, with simulated peers and timers.
 
+use super::clock::Clock;
 use super::convert::{from_state, id, known_peers, member_as_update, summarize, to_config, to_message};
 use super::describe::label;
 use super::timers::Timers;
-use ex04::{GossipAction, GossipMessage, GossipProtocol, MemberId, MemberSelector, MemberUpdate};
+use ex04::{GossipAction, GossipMessage, GossipProtocol, MemberUpdate};
 use ex04_protocol::{
     Action, Answers, Config, Peer, PingReq, Request, SELF, Update, address, name, peer_at, peer_named,
 };
 use runner::collections::VecMap;
 use runner::sorting::sort;
 use runner::trace;
-use std::collections::{HashSet, VecDeque};
+use std::collections::VecDeque;
 
 /// The member and its environment.
 pub(super) struct Single {
     pub(super) node: GossipProtocol,
-    /// The records in all `Gossip` and `Sync` messages sent, oldest first.
-    pub(super) sent: Vec<MemberUpdate>,
     /// The probe interval, in milliseconds.
     interval: u64,
-    /// The virtual time, in milliseconds.
-    now: u64,
+    clock: Clock,
     timers: Timers,
     answers: VecMap<Peer, Answers>,
     /// Probes that have not reached their receivers yet.
@@ -49,13 +47,19 @@ fn trace_message(from: Peer, to: Peer, message: &GossipMessage) {
     }
 }
 
+/// Returns the summaries of `updates`, sorted.
+fn summarize_all(updates: Vec<MemberUpdate>) -> Vec<Update> {
+    let mut summaries: Vec<Update> = updates.iter().map(summarize).collect();
+    sort(&mut summaries);
+    summaries
+}
+
 impl Single {
     pub(super) fn new(config: Config) -> Self {
         Self {
             node: GossipProtocol::new(id(SELF), address(SELF), to_config(config)),
-            sent: Vec::new(),
             interval: config.interval,
-            now: 0,
+            clock: Clock::new(config),
             timers: Timers::default(),
             answers: VecMap::new(),
             probes_in_flight: VecDeque::new(),
@@ -75,10 +79,11 @@ impl Single {
     }
 
     /// Performs one action, and returns its form in the protocol. A timer has no such form.
+    #[allow(unreachable_patterns, reason = "a submission may have more variants")]
     fn perform(&mut self, action: GossipAction) -> Option<Action> {
         match action {
             GossipAction::ScheduleTimer { name, delay } => {
-                self.timers.start(name, self.now + delay.as_millis() as u64);
+                self.timers.start(name, self.clock.deadline(delay));
                 None
             }
             GossipAction::MembershipChange {
@@ -90,14 +95,15 @@ impl Single {
                 old: from_state(old_state),
                 new: from_state(new_state),
             }),
-            GossipAction::Send { to, message } => Some(self.send(peer_at(to), message)),
+            GossipAction::Send { to, message } => self.send(peer_at(to), message),
+            _ => None,
         }
     }
 
     /// Records a message of the member to the peer `to`, and queues the message if it is a probe.
-    fn send(&mut self, to: Peer, message: GossipMessage) -> Action {
+    fn send(&mut self, to: Peer, message: GossipMessage) -> Option<Action> {
         trace_message(SELF, to, &message);
-        match message {
+        let action = match message {
             GossipMessage::Ping { seq, .. } => {
                 self.probes_in_flight.push_back(Probe { to, seq, target: to });
                 Action::Ping(to)
@@ -112,24 +118,16 @@ impl Single {
                 Action::Ack { to, seq, from }
             }
             GossipMessage::Gossip { updates } => {
-                let updates = self.record_sent(updates);
+                let updates = summarize_all(updates);
                 Action::Gossip { to, updates }
             }
             GossipMessage::Sync { members } => {
-                let members = self.record_sent(members.into_iter().map(member_as_update).collect());
+                let members = summarize_all(members.into_iter().map(member_as_update).collect());
                 Action::Sync { to, members }
             }
-            GossipMessage::SyncRequest { .. } => Action::SyncRequest(to),
-        }
-    }
-
-    /// Appends `updates` to the sent records, and returns their summaries, sorted.
-    fn record_sent(&mut self, updates: Vec<MemberUpdate>) -> Vec<Update> {
-        let mut summaries: Vec<Update> = updates.iter().map(summarize).collect();
-        sort(&mut summaries);
-
-        self.sent.extend(updates);
-        summaries
+            _ => return None,
+        };
+        Some(action)
     }
 
     /// Delivers a message from the address of `source`. Any probes that it causes are queued.
@@ -196,25 +194,19 @@ impl Single {
 
     /// Advances the time by `ms`, and fires the timers that expire. Peers answer before each timer.
     pub(super) fn wait(&mut self, ms: u64) -> Vec<Action> {
-        let end = self.now + ms;
+        let end = self.clock.now + ms;
         let mut actions = self.answer_probes();
 
         while let Some(timer) = self.timers.pop_expired(end) {
-            self.now = self.now.max(timer.deadline);
+            self.clock.advance_to(timer.deadline);
             trace::local("p0", &timer.name);
 
             let requested = self.node.handle_timer(&timer.name);
             actions.extend(self.perform_all(requested));
             actions.extend(self.answer_probes());
         }
-        self.now = end;
+        self.clock.advance_to(end);
         actions
-    }
-
-    /// Returns the milliseconds until `timer` expires, if it is running.
-    pub(super) fn time_left(&self, timer: &str) -> Option<u64> {
-        let deadline = self.timers.deadline(timer)?;
-        Some(deadline.saturating_sub(self.now))
     }
 
     /// Delivers the peers' responses to the probes in flight.
@@ -231,39 +223,17 @@ impl Single {
     /// Returns the `Ack` that `probe` gets, given how its receiver and its target behave.
     fn response_to(&self, probe: Probe) -> Option<Ack> {
         let Probe { to, seq, target } = probe;
-        let correct = Ack {
+        let ack = Ack {
             source: to,
             seq,
             from: target,
         };
-        let is_direct = to == target;
+        let is_receiver_reachable = self.behaviour_of(to) == Answers::Always;
         let is_target_running = self.behaviour_of(target) != Answers::Never;
-
-        match self.behaviour_of(to) {
-            Answers::Always if is_target_running => Some(correct),
-            Answers::WithWrongSeq if is_direct => Some(Ack {
-                seq: seq.wrapping_sub(1),
-                ..correct
-            }),
-            Answers::WithWrongName if is_direct => {
-                let next_peer = target + 1;
-                Some(Ack {
-                    source: next_peer,
-                    seq,
-                    from: next_peer,
-                })
-            }
-            _ => None,
-        }
+        (is_receiver_reachable && is_target_running).then_some(ack)
     }
 
     fn behaviour_of(&self, peer: Peer) -> Answers {
         self.answers.get(&peer).copied().unwrap_or(Answers::Always)
-    }
-
-    pub(super) fn select(&self, exclude: &[Peer], count: usize) -> Vec<Peer> {
-        let exclude: HashSet<MemberId> = exclude.iter().copied().map(id).collect();
-        let selected = MemberSelector::select_random(&self.node, &exclude, count);
-        selected.iter().map(|member| peer_named(&member.0)).collect()
     }
 }

@@ -6,8 +6,7 @@ use runner::collections::VecMap;
 #[derive(Default)]
 pub(super) struct Timers(VecMap<String, u64>);
 
-/// A timer that has expired. The earlier deadline sorts first.
-#[derive(PartialEq, Eq, PartialOrd, Ord)]
+/// A timer that has expired.
 pub(super) struct Expired {
     pub(super) deadline: u64,
     pub(super) name: String,
@@ -18,8 +17,9 @@ impl Timers {
         self.0.insert(name, deadline);
     }
 
-    pub(super) fn deadline(&self, name: &str) -> Option<u64> {
-        self.0.get(name).copied()
+    /// Returns the earliest deadline, or `u64::MAX` if no timer is running.
+    pub(super) fn next_deadline(&self) -> u64 {
+        self.0.values().copied().min().unwrap_or(u64::MAX)
     }
 
     /// Removes and returns the earliest timer, if it has expired by `now`.

@@ -1,6 +1,6 @@
 //! Runs a cluster while watching the records that its members hold about each other.
 
-use super::cluster::{Cluster, VERSION_KEY};
+use super::cluster::{Cluster, version_key};
 use super::convert::{from_state, id, known_peers};
 use ex04::Member;
 use ex04_protocol::{LONGEST_WAIT, Outdated, Peer, State, Wait};
@@ -53,9 +53,10 @@ fn is_alive_with_latest_metadata(record: &Member, version: u32) -> bool {
     from_state(record.state) == State::Alive && has_latest_metadata(record, version)
 }
 
-/// Returns whether `record` shows `version`. A member at version 0 has published no metadata.
-fn has_latest_metadata(record: &Member, version: u32) -> bool {
-    version == 0 || record.metadata.get(VERSION_KEY) == Some(&version.to_string())
+/// Returns whether `record` shows the `latest` version and its predecessor. Version 0 has no key.
+fn has_latest_metadata(record: &Member, latest: u32) -> bool {
+    let shows = |version: u32| version == 0 || record.metadata.get(&version_key(version)) == Some(&version.to_string());
+    shows(latest) && shows(latest.saturating_sub(1))
 }
 
 /// Tells whether a record is up to date, given the latest version of its member's metadata.

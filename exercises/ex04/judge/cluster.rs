@@ -1,15 +1,17 @@
-//! The bounds on the time that news takes in a whole cluster.
+//! The spread of news in a whole cluster.
 
 use ex04_protocol::{Config, LONGEST_WAIT, Peer, Response, Script, State, Step, Wait, roomy_config, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, shrink};
-use proptest::prelude::*;
+use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::sample::{Index, select};
+use proptest::{collection::vec, prelude::*};
 
-use crate::judge::bounds::{detection_bound, gossip_bound};
-use crate::judge::progress::some_effect;
+use crate::judge::bounds::gossip_bound;
+use crate::judge::progress::some_probe;
 
-/// Sizes at which log2 n ticks of gossip are very unlikely to miss a member.
-pub const SIZES: [u16; 5] = [4, 5, 9, 17, 33];
+/// The trials of a history. Correct gossip may miss a member by chance, so one success is enough.
+const TRIALS: u16 = 4;
+
+const SIZES: [u16; 5] = [4, 5, 9, 17, 33];
 
 /// Generates one of the `sizes`, and a member of a cluster of that size.
 fn size_and_member(sizes: &'static [u16]) -> impl Strategy<Value = (u16, Peer)> {
@@ -18,17 +20,17 @@ fn size_and_member(sizes: &'static [u16]) -> impl Strategy<Value = (u16, Peer)> 
 
 /// Returns the initial size of the script's cluster, or `None` if shrinking has left a cluster for
 /// which the statement promises nothing.
-pub fn cluster_size(case: &Case<'_, Script>) -> Option<u16> {
+fn cluster_size(case: &Case<'_, Script>) -> Option<u16> {
     let (_, first_step, _) = case.steps().next()?;
     let size = match first_step {
-        Step::cluster { members, config } if is_workable(*config) => *members,
-        Step::seeded { members } => *members,
+        Step::cluster { members, .. } => *members,
         _ => return None,
     };
 
     let mut members_so_far = size;
     for (_, step, _) in case.steps() {
         match step {
+            Step::cluster { members, .. } => members_so_far = *members,
             Step::join { seed } if *seed >= members_so_far => return None,
             Step::join { .. } => members_so_far += 1,
             Step::spread { member } | Step::kill { member } | Step::depart { member } | Step::until { member, .. }
@@ -42,19 +44,9 @@ pub fn cluster_size(case: &Case<'_, Script>) -> Option<u16> {
     (size > 1).then_some(size)
 }
 
-/// Returns whether `config` is the default, apart from a positive `piggyback` and `suspicion`.
-fn is_workable(config: Config) -> bool {
-    let allowed = Config {
-        piggyback: config.piggyback,
-        suspicion: config.suspicion,
-        ..Config::default()
-    };
-    config == allowed && config.piggyback > 0 && config.suspicion > 0
-}
-
 /// Describes the outcome for which `step` waits. Returns `None` if the step does not wait, or if
 /// shrinking has removed the cause of the outcome from `case`.
-pub fn awaited_outcome(case: &Case<'_, Script>, step: &Step) -> Option<String> {
+fn awaited_outcome(case: &Case<'_, Script>, step: &Step) -> Option<String> {
     match *step {
         Step::spread { member } => Some(format!("all running members have the metadata of p{member}")),
         Step::until_met {} => Some("all running members see each other as Alive, with their metadata".to_owned()),
@@ -72,7 +64,7 @@ pub fn awaited_outcome(case: &Case<'_, Script>, step: &Step) -> Option<String> {
 }
 
 /// Describes how long a wait took, or the record that kept the wait from ending.
-pub fn describe_wait(wait: Wait) -> String {
+fn describe_wait(wait: Wait) -> String {
     let outdated = match wait {
         Wait::Rounds(rounds) => return format!("it takes {rounds} ticks"),
         Wait::GaveUp(outdated) => outdated,
@@ -88,25 +80,33 @@ pub fn describe_wait(wait: Wait) -> String {
     format!("after {LONGEST_WAIT} ticks, p{} still {record}", outdated.observer)
 }
 
-/// Checks that each wait ends within the rounds that `bound_for` gives for the cluster's size.
+/// Checks that, in some trial, each wait ends within the rounds that `bound_for` gives for the
+/// cluster's size. Each `cluster` step begins a trial.
 fn waits_end_within(case: &Case<'_, Script>, bound_for: fn(u16) -> u16) -> Result<(), Violation> {
     let Some(size) = cluster_size(case) else {
         return Ok(());
     };
     let bound = bound_for(size);
 
-    for (at, step, response) in case.steps() {
+    let mut result = Ok(());
+    for (at, step, response) in case.steps().skip(1) {
+        if matches!(step, Step::cluster { .. }) {
+            if result.is_ok() {
+                break;
+            }
+            result = Ok(());
+        }
         let (Response::spread(wait) | Response::until(wait) | Response::until_met(wait)) = response else {
             continue;
         };
 
         let is_in_time = matches!(wait, Wait::Rounds(rounds) if *rounds <= bound);
         if !is_in_time && let Some(outcome) = awaited_outcome(case, step) {
-            let expected = format!("{outcome} within {bound} ticks (n = {size})");
-            return Err(Violation::new(at, expected, describe_wait(*wait)));
+            let expected = format!("{outcome} within {bound} ticks");
+            result = result.and(Err(Violation::new(at, expected, describe_wait(*wait))));
         }
     }
-    Ok(())
+    result
 }
 
 /// Checks that each wait ends within 4 log2 n + 4 rounds.
@@ -114,104 +114,115 @@ fn news_spreads_in_time(case: &Case<'_, Script>) -> Result<(), Violation> {
     waits_end_within(case, gossip_bound)
 }
 
-/// R18: a metadata change reaches all members within 4 log2 n + 4 ticks.
-pub fn metadata_change_reaches_all_members_in_time(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = (size_and_member(&SIZES), 0..12_u16).prop_map(|((size, member), rounds_before)| {
-        vec![cluster(size, roomy_config(size)), run(rounds_before), spread(member)]
-    });
+/// Checks that each wait ends, however late.
+fn every_wait_ends(case: &Case<'_, Script>) -> Result<(), Violation> {
+    waits_end_within(case, |_| LONGEST_WAIT)
+}
 
-    let gossip_takes_linear_time = vec![cluster(64, roomy_config(64)), run(2), spread(17)];
-    let second_change_is_not_gossiped = vec![cluster(4, roomy_config(4)), spread(1), run(14), spread(1), spread(2)];
-    let fixed = [gossip_takes_linear_time, second_change_is_not_gossiped];
+/// Returns the trials of `history` in a cluster of `size` members. Each trial starts later than the
+/// last, so that members with fixed seeds make other choices.
+fn trials(size: u16, history: &[Step]) -> Vec<Vec<Step>> {
+    /// Whether `Left` overrides `Dead` is unspecified, so suspicions must outlast the gossip.
+    const LONG_SUSPICION: u16 = 200;
+
+    let config = Config {
+        suspicion: LONG_SUSPICION,
+        ..roomy_config(size)
+    };
+    (0..TRIALS)
+        .map(|trial| [&[cluster(size, config), run(trial)], history].concat())
+        .collect()
+}
+
+/// R14: a metadata change reaches all members within 4 log2 n + 4 ticks.
+pub fn metadata_change_reaches_all_members_in_time(property: &mut PropertyRunner<Script>) -> Verdict {
+    let scripts = (size_and_member(&[4, 5, 9, 17]), 0..12_u16)
+        .prop_map(|((size, member), pause)| trials(size, &[run(pause), spread(member)]).concat());
+    let gossip_takes_linear_time = trials(64, &[spread(17)]);
 
     property
         .cases(6)
         .forall(scripts, news_spreads_in_time)
-        .and_then(|| property.every(shrink::by_steps(fixed), news_spreads_in_time))
+        .and_then(|| property.retry(gossip_takes_linear_time, news_spreads_in_time))
 }
 
-/// R18: all members see a stopped member as `Dead` within the stated number of ticks.
-pub fn all_members_detect_a_failure_in_time(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = size_and_member(&[4, 5, 8, 12]).prop_map(|(size, member)| {
+/// R9: all members end up seeing a stopped member as `Dead`.
+pub fn all_members_detect_a_failure(property: &mut PropertyRunner<Script>) -> Verdict {
+    let config = Config::default().with_short_interval();
+    let scripts = (size_and_member(&[3, 4, 5, 8]), 0..6_u16).prop_map(move |((size, member), pause)| {
         vec![
-            cluster(size, Config::default()),
-            run(3),
+            cluster(size, config),
+            run(pause),
             kill(member),
             until(member, State::Dead),
         ]
     });
-    property
-        .cases(8)
-        .forall(scripts, |case| waits_end_within(case, detection_bound))
+    property.cases(8).forall(scripts, every_wait_ends)
 }
 
-/// R18, R17: all members see a departed member as `Left` within 4 log2 n + 4 ticks.
+/// R13: all members see a departed member as `Left` within 4 log2 n + 4 ticks.
 pub fn all_members_learn_of_a_leave_in_time(property: &mut PropertyRunner<Script>) -> Verdict {
-    /// Whether `Left` overrides `Dead` is unspecified, so suspicions must outlast the gossip.
-    const LONG_SUSPICION: u16 = 30;
-
-    let scripts = size_and_member(&SIZES).prop_map(|(size, member)| {
-        let config = Config {
-            suspicion: LONG_SUSPICION,
-            ..roomy_config(size)
-        };
-        vec![
-            cluster(size, config),
-            run(3),
-            depart(member),
-            until(member, State::Left),
-        ]
+    let scripts = (size_and_member(&[4, 5, 9]), 0..6_u16).prop_map(|((size, member), pause)| {
+        let history = [accuse(member), run(pause), depart(member), until(member, State::Left)];
+        trials(size, &history).concat()
     });
     property.cases(8).forall(scripts, news_spreads_in_time)
 }
 
-/// R18, R1, R2: members that join through one seed know each other within 4 log2 n + 4 ticks.
-pub fn members_joining_through_a_seed_discover_each_other(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = SIZES.map(|size| [seeded(size), until_met()]);
-    property.every(shrink::never(scripts), news_spreads_in_time)
+/// R14: without message loss, all members eventually learn of every arrival and metadata change.
+pub fn cluster_views_converge(property: &mut PropertyRunner<Script>) -> Verdict {
+    let arrivals_are_not_gossiped = trials(9, &[join(0), until_met()]);
+    // The source of an update reaches too few of these members by itself.
+    let updates_are_not_passed_on = trials(33, &[spread(17)]);
+
+    property
+        .cases(16)
+        .forall(cluster_histories(), every_wait_ends)
+        .and_then(|| property.retry(arrivals_are_not_gossiped, every_wait_ends))
+        .and_then(|| property.retry(updates_are_not_passed_on, every_wait_ends))
 }
 
-/// R15: no member of a cluster sends the same update in more than 4 log2 n + 4 ticks.
-pub fn retransmissions_in_a_cluster_are_bounded(property: &mut PropertyRunner<Script>) -> Verdict {
-    const SOURCE: Peer = 1;
-    /// More than twice the bound for the largest of these clusters.
-    const WATCHED_ROUNDS: u16 = 50;
+/// Generates the trials of a history in which a fourth member joins a cluster between other events.
+fn cluster_histories() -> impl Strategy<Value = Vec<Step>> {
+    const FOUNDERS: u16 = 3;
+    const NEWCOMER: Peer = FOUNDERS;
 
-    let scripts = [4, 8, 16].map(|size| {
-        [
-            cluster(size, Config::default()),
-            spread(SOURCE),
-            count_repeats(SOURCE, WATCHED_ROUNDS),
-        ]
-    });
-    let verdict = property.every(shrink::never(scripts), repeats_are_bounded);
-
-    let gossips_something = [
-        cluster(2, Config::default()),
-        count_repeats(SOURCE, 2),
-        spread(SOURCE),
-        count_repeats(SOURCE, 2),
-    ];
-    property.require_progress(verdict, some_effect(&gossips_something))
+    (vec(event(), 0..4), 0..=1_u16, vec(event(), 2..6)).prop_map(|(earlier_events, seed, later_events)| {
+        let mut history = earlier_events.concat();
+        history.extend([join(seed), until_met(), spread(NEWCOMER)]);
+        history.extend(later_events.concat());
+        history.push(until_met());
+        trials(FOUNDERS, &history).concat()
+    })
 }
 
-/// Checks that no `count_repeats` step exceeds the bound of R15.
-fn repeats_are_bounded(case: &Case<'_, Script>) -> Result<(), Violation> {
-    let Some(size) = cluster_size(case) else {
+/// Generates a metadata change or a false suspicion, and then a pause.
+fn event() -> impl Strategy<Value = [Step; 2]> {
+    let cause = prop_oneof![3 => (0..=1_u16).prop_map(spread), 1 => Just(accuse(1))];
+    (cause, 0..16_u16).prop_map(|(cause, pause)| [cause, run(pause)])
+}
+
+/// R7: no member is suspected in a cluster without message loss.
+pub fn no_member_is_suspected_without_message_loss(property: &mut PropertyRunner<Script>) -> Verdict {
+    let scripts =
+        (select(&SIZES), 10..40_u16).prop_map(|(size, rounds)| vec![cluster(size, Config::default()), run(rounds)]);
+    let verdict = property.cases(8).forall(scripts, all_stay_alive);
+
+    property.require_progress(verdict, some_probe())
+}
+
+/// Checks that no `run` step has seen a record other than `Alive`.
+fn all_stay_alive(case: &Case<'_, Script>) -> Result<(), Violation> {
+    if cluster_size(case).is_none() {
         return Ok(());
-    };
-    let bound = gossip_bound(size);
+    }
 
     for (at, _, response) in case.steps() {
-        if let Response::count_repeats(repeats) = response
-            && *repeats > bound
+        if let Response::run(Some(record)) = response
+            && let Some(state) = record.state
         {
-            let expected = format!("an update is sent in at most {bound} ticks");
-            return Err(Violation::new(
-                at,
-                expected,
-                format!("a member sends one in {repeats} ticks"),
-            ));
+            let actual = format!("p{} lists p{} as {state:?}", record.observer, record.subject);
+            return Err(Violation::new(at, "every member stays Alive", actual));
         }
     }
     Ok(())

@@ -1,18 +1,21 @@
 //! The retransmission of updates.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use ex04_protocol::State::{Alive, Dead, Left, Suspect};
-use ex04_protocol::{Action, Answers, Peer, Response, SELF, Script, Step, Update, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, ensure, shrink};
+use ex04_protocol::{Action, Peer, Response, SELF, SHORT_INTERVAL, Script, Step, Update, steps::*};
+use judge::{Progress, PropertyRunner, Verdict, Violation, ensure, shrink};
 
-use crate::judge::bounds::{detection_bound, gossip_bound, log2};
-use crate::judge::messages::{actions, alive, gossiped, record, report, silence, update};
-use crate::judge::progress::some_effect;
-use crate::judge::scenario::{Scenario, gossips_at_least, play};
-use crate::judge::{P1, P2, P3, P4, P5, P7, P9};
+use crate::judge::messages::{actions, alive, gossiped, report, silence, update};
+use crate::judge::scenario::{Scenario, play};
+use crate::judge::{P1, P2, P5, P7};
 
-/// R15: a gossip has at most `max_piggyback` updates.
+/// The rounds within which a member must pass on an update.
+const GRACE_ROUNDS: u16 = 8;
+/// A `suspicion_multiplier` that leaves the time to gossip a suspicion.
+const LONG_SUSPICION: u16 = 60_000;
+
+/// R11: a gossip has at most `max_piggyback` updates.
 pub fn gossip_has_at_most_max_piggyback_updates(property: &mut PropertyRunner<Script>) -> Verdict {
     let mut scenarios = Vec::new();
     for limit in 1..8 {
@@ -27,10 +30,7 @@ pub fn gossip_has_at_most_max_piggyback_updates(property: &mut PropertyRunner<Sc
     scenarios.push(own_update_is_not_counted);
 
     let verdict = play(property, scenarios);
-    property.require_progress(
-        verdict,
-        some_effect(&[sync(alive(P1..=P3)), report(P2, Alive, 1), pass(1)]),
-    )
+    property.require_progress(verdict, some_gossip())
 }
 
 /// Returns a scenario in which `max_piggyback` is `limit`, and none of the `steps` may send a longer
@@ -47,187 +47,107 @@ fn stays_within(limit: u16, steps: impl IntoIterator<Item = Step>) -> Scenario {
     scenario
 }
 
-/// R15: an update that is applied is sent to `fanout` random members in at least log2 n ticks.
-pub fn received_updates_are_retransmitted(property: &mut PropertyRunner<Script>) -> Verdict {
-    /// Enough rounds for the gossip about the first peers to end.
-    const QUIET_ROUNDS: u16 = 40;
-    const LARGE_FANOUT: u16 = 6;
-    const MANY_PEERS: Peer = 64;
-
-    let mut scenarios = Vec::new();
-    for peers in 2..9 {
-        let has_heard = Scenario::with_peers(peers).then([pass(QUIET_ROUNDS), report(P1, Alive, 1)]);
-        let stops_too_soon = then_retransmits(has_heard, update(P1, Alive, 1), peers);
-        scenarios.push(stops_too_soon);
-    }
-    scenarios.extend(second_update_is_not_queued());
-
-    let full_record = record(update(P2, Alive, 1), P2, &[("a", "1"), ("b", "2")]);
-    let metadata_is_not_passed_on = Scenario::with_peers(4)
-        .then([gossip_record(full_record.clone()), pass(1)])
-        .returns(last_sent(P2), Response::last_sent(Some(full_record)));
-
-    let reaches_enough = |response: &Response| gossip_receivers(response).len() >= usize::from(LARGE_FANOUT);
-    let fanout_is_ignored = Scenario::configured(9, |config| config.fanout = LARGE_FANOUT)
-        .then([report(P2, Alive, 1)])
-        .expect(
-            pass(1),
-            &format!("a Gossip to {LARGE_FANOUT} distinct members"),
-            reaches_enough,
-        );
-
-    let large_cluster = Scenario::configured(MANY_PEERS, |config| config.piggyback = 256).then([report(P9, Alive, 1)]);
-    let count_ignores_the_cluster_size = then_retransmits(large_cluster, update(P9, Alive, 1), MANY_PEERS);
-
-    scenarios.extend([
-        metadata_is_not_passed_on,
-        fanout_is_ignored,
-        count_ignores_the_cluster_size,
-    ]);
-    play(property, scenarios)
+/// R11: apart from the members that it probes, a tick gossips to at most `fanout` members.
+pub fn tick_gossips_to_at_most_fanout_members(property: &mut PropertyRunner<Script>) -> Verdict {
+    let scenarios = [1, 2, 4].map(|fanout| {
+        let is_within_fanout = move |response: &Response| unprobed_receivers(response).len() <= usize::from(fanout);
+        Scenario::configured(12, |config| config.fanout = fanout)
+            .then([pass(1), report(P2, Alive, 1)])
+            .expect(
+                tick(),
+                &format!("a Gossip to at most {fanout} members"),
+                is_within_fanout,
+            )
+    });
+    let verdict = play(property, scenarios.into());
+    property.require_progress(verdict, some_gossip())
 }
 
-/// Extends `scenario`, whose member has `peers` peers: each of the next log2 n ticks must gossip
-/// `update`.
-fn then_retransmits(mut scenario: Scenario, update: Update, peers: Peer) -> Scenario {
-    for _ in 0..log2(peers + 1) {
-        scenario = scenario.gossips(pass(1), update);
-    }
-    scenario
-}
-
-/// Returns the peers to which `response` sends a `Gossip`.
-fn gossip_receivers(response: &Response) -> BTreeSet<Peer> {
+/// Returns the peers to which `response` sends a `Gossip` but no `Ping`.
+fn unprobed_receivers(response: &Response) -> BTreeSet<Peer> {
     let mut receivers = BTreeSet::new();
     for action in actions(response) {
-        if let Action::Gossip { to, .. } = action {
+        if let Action::Gossip { to, .. } = action
+            && !actions(response).contains(&Action::Ping(*to))
+        {
             receivers.insert(*to);
         }
     }
     receivers
 }
 
-/// Returns scenarios in which each kind of update arrives, in a `Gossip` or a `Sync`, while an older
-/// update about p2 is still queued.
-fn second_update_is_not_queued() -> Vec<Scenario> {
-    const PEERS: Peer = 5;
+/// Returns the requirement that a member passes on an update, without which any limit holds.
+fn some_gossip() -> Progress<'static, Script> {
+    let script = [sync(alive(P1..=P5)), report(P2, Alive, 1), pass(GRACE_ROUNDS)];
+    Progress::new(&script, "no update is gossiped", |response: &Response| {
+        !gossiped(response).is_empty()
+    })
+}
+
+/// Checks that `expected` is gossiped during `scenario`, or within [`GRACE_ROUNDS`] after it.
+fn check_is_gossiped(property: &mut PropertyRunner<Script>, scenario: Scenario, expected: Update) -> Verdict {
+    let script = scenario.then([pass(GRACE_ROUNDS)]).into_script();
+    property.every(shrink::never([&script]), |case| {
+        let is_gossiped = case
+            .steps()
+            .any(|(_, _, response)| gossiped(response).contains(&expected));
+        ensure!(
+            is_gossiped,
+            Violation::new(script.len() - 1, format!("a Gossip with {expected:?}"), "none was sent")
+        );
+        Ok(())
+    })
+}
+
+/// R11: a member gossips each update that it applies, even if an older update is still queued.
+pub fn received_updates_are_retransmitted(property: &mut PropertyRunner<Script>) -> Verdict {
     let winners = [
         update(P2, Alive, 2),
         update(P2, Suspect, 1),
         update(P2, Dead, 1),
-        update(P2, Left, 1),
+        update(P2, Left, 2),
         update(P7, Alive, 0),
     ];
 
-    let mut scenarios = Vec::new();
+    let mut verdict = Verdict::Passed;
     for winner in winners {
-        // An `Ack` may lift a suspicion, so a suspect must not answer.
-        let answers = if winner.state == Suspect {
-            Answers::Never
-        } else {
-            Answers::Always
-        };
-
-        for delivery in [gossip(P1, vec![winner]), sync(vec![update(P1, Alive, 0), winner])] {
-            let has_heard = Scenario::configured(PEERS, |config| config.suspicion = 9)
-                .then([pass(2), report(P2, Alive, 1), pass(2)])
-                .then([behave(P2, answers), delivery]);
-            scenarios.push(then_retransmits(has_heard, winner, PEERS));
-        }
+        let has_heard = Scenario::configured(5, |config| config.suspicion = LONG_SUSPICION).then([
+            pass(2),
+            report(P2, Alive, 1),
+            pass(1),
+            gossip(P1, vec![winner]),
+        ]);
+        verdict = verdict.and_then(|| check_is_gossiped(property, has_heard, winner));
     }
-    scenarios
+    verdict
 }
 
-/// R15: a member retransmits its own decisions and refutations.
-pub fn own_suspicions_and_refutations_are_retransmitted(property: &mut PropertyRunner<Script>) -> Verdict {
-    let gossips_both_decisions = |response: &Response| {
-        gossips_at_least(response, update(P1, Suspect, 0)) && gossips_at_least(response, update(P1, Dead, 0))
-    };
+/// R11: a member gossips its own decisions that another member is `Suspect` or `Dead`.
+pub fn own_decisions_are_gossiped(property: &mut PropertyRunner<Script>) -> Verdict {
+    let suspects = Scenario::configured(3, |config| {
+        config.interval = SHORT_INTERVAL;
+        config.suspicion = LONG_SUSPICION;
+    })
+    .then([silence(P2), pass_until_gone(P2)]);
+    let declares_dead = Scenario::with_short_interval(3).then([silence(P2), pass_until_gone(P2)]);
 
-    let mut scenarios = Vec::new();
-    for peers in 2..6 {
-        let decision_is_not_queued = Scenario::with_peers(peers).then([silence(P1)]).expect(
-            pass(detection_bound(peers + 1)),
-            "a Gossip in which p1 is Suspect, and a Gossip in which p1 is Dead",
-            gossips_both_decisions,
-        );
-        let refutation_is_not_queued = Scenario::with_peers(peers)
-            .then([report(SELF, Suspect, 0)])
-            .gossips(pass(4), update(SELF, Alive, 0));
-        scenarios.extend([decision_is_not_queued, refutation_is_not_queued]);
-    }
-
-    let mut second_refutation_keeps_the_old_count = Scenario::with_peers(P5).then([pass(4)]);
-    for incarnation in [0, 900] {
-        let accused = second_refutation_keeps_the_old_count.then([report(SELF, Suspect, incarnation)]);
-        second_refutation_keeps_the_old_count = then_retransmits(accused, update(SELF, Alive, incarnation + 1), P5);
-    }
-    scenarios.push(second_refutation_keeps_the_old_count);
-
-    play(property, scenarios)
+    check_is_gossiped(property, suspects, update(P2, Suspect, 0))
+        .and_then(|| check_is_gossiped(property, declares_dead, update(P2, Dead, 0)))
 }
 
-/// R15: an update is sent in at most 4 log2 n + 4 ticks.
+/// R11: an update is not retransmitted for ever, even if duplicates keep arriving.
 pub fn retransmissions_of_an_update_are_bounded(property: &mut PropertyRunner<Script>) -> Verdict {
-    /// Three times the bound for the largest of these clusters.
-    const ROUNDS: usize = 60;
+    const ROUNDS: u16 = 100;
 
-    let mut scripts = Vec::new();
-    for peers in 2..12 {
-        let mut script = vec![sync(alive(1..=peers))];
-        script.extend(vec![pass(1); ROUNDS]);
-        scripts.push(script);
+    let news = update(P2, Alive, 1);
+    let mut scenario = Scenario::with_peers(4);
+    for _ in 0..ROUNDS {
+        scenario = scenario.then([gossip(P1, vec![news]), pass(1)]);
     }
 
-    let verdict = property.every(shrink::never(scripts), stops_retransmitting_in_time);
-    property
-        .require_progress(verdict, some_effect(&[sync(alive(P1..=P3)), pass(1)]))
-        .and_then(|| play(property, vec![duplicate_restarts_the_count()]))
-}
-
-/// Checks that no update is gossiped in more rounds than R15 allows. The script's `Sync` introduces
-/// all peers, and each `pass` is one round.
-fn stops_retransmitting_in_time(case: &Case<'_, Script>) -> Result<(), Violation> {
-    let mut bound = 0;
-    let mut rounds_by_update = BTreeMap::<Update, u16>::new();
-
-    for (at, step, response) in case.steps() {
-        if let Step::sync { updates } = step {
-            bound = gossip_bound(updates.len() as u16 + 1);
-            continue;
-        }
-
-        for update in BTreeSet::from_iter(gossiped(response)) {
-            let rounds = rounds_by_update.entry(update).or_default();
-            *rounds += 1;
-            ensure!(
-                *rounds <= bound,
-                Violation::new(
-                    at,
-                    format!("{update:?} is sent in at most {bound} ticks"),
-                    format!("it is sent in {rounds} ticks")
-                )
-            );
-        }
-    }
-    Ok(())
-}
-
-/// Returns a scenario in which updates of every kind must expire, although duplicates keep arriving.
-fn duplicate_restarts_the_count() -> Scenario {
-    const PEERS: Peer = 4;
-    let rounds = gossip_bound(PEERS + 1) + 1;
-
-    let mut scenario = Scenario::with_peers(PEERS).then([report(P3, Dead, 0), report(P4, Left, 0)]);
-    for _ in 0..rounds {
-        let duplicates = gossip(P1, vec![update(P2, Alive, 1), update(SELF, Suspect, 0)]);
-        scenario = scenario.then([duplicates, pass(1)]);
-    }
-
-    let carries_updates = |action: &Action| matches!(action, Action::Gossip { updates, .. } if !updates.is_empty());
-    scenario.never(
-        pass(2),
-        &format!("no update is still sent after {rounds} ticks"),
-        carries_updates,
-    )
+    let repeats_the_news =
+        move |action: &Action| matches!(action, Action::Gossip { updates, .. } if updates.contains(&news));
+    let expected = format!("{news:?} is no longer gossiped after {ROUNDS} ticks");
+    let verdict = play(property, vec![scenario.never(pass(2), &expected, repeats_the_news)]);
+    property.require_progress(verdict, some_gossip())
 }

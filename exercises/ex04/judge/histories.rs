@@ -88,8 +88,6 @@ enum Message {
     PingReq(u64),
     /// The peer sends a `SyncRequest`.
     SyncRequest,
-    /// The member itself asks the peer for a `Sync`, which never comes.
-    Bootstrap,
 }
 
 /// The point of a round at which a message arrives.
@@ -100,10 +98,10 @@ enum Moment {
     DuringIndirectProbe,
 }
 
-/// Generates a configuration with short timeouts, in intervals that are not all whole seconds.
+/// Generates a configuration with short timeouts, or with a suspicion that lasts some rounds.
 pub fn short_timeouts() -> impl Strategy<Value = Config> {
-    let intervals = select(vec![50, INTERVAL, 1900]);
-    (intervals, 2..6_u16, 3..8_u16).prop_map(|(interval, suspicion, retention)| Config {
+    let intervals = select(vec![INTERVAL, 19_000]);
+    (intervals, prop_oneof![2..6_u16, 40..200_u16], 3..8_u16).prop_map(|(interval, suspicion, retention)| Config {
         interval,
         suspicion,
         retention,
@@ -161,7 +159,6 @@ fn message() -> impl Strategy<Value = Message> {
         2 => seqs.clone().prop_map(Message::Ping),
         2 => seqs.prop_map(Message::PingReq),
         1 => Just(Message::SyncRequest),
-        1 => Just(Message::Bootstrap),
     ]
 }
 
@@ -197,7 +194,6 @@ impl Message {
             Self::Ping(seq) => ping(peer, seq),
             Self::PingReq(seq) => ping_reqs(vec![ping_req(peer, P1, seq)]),
             Self::SyncRequest => sync_request(peer),
-            Self::Bootstrap => bootstrap(vec![peer]),
         }
     }
 }

@@ -46,15 +46,6 @@ pub fn ping_req(from: Peer, target: Peer, seq: u64) -> PingReq {
     PingReq { from, target, seq }
 }
 
-/// Returns the `Ack` that a relay owes to the sender of `request`, once the target has answered.
-pub fn relayed_ack(request: PingReq) -> Action {
-    Action::Ack {
-        to: request.from,
-        seq: request.seq,
-        from: request.target,
-    }
-}
-
 /// Returns the step in which p1 gossips one update.
 pub fn report(peer: Peer, state: State, incarnation: u64) -> Step {
     steps::gossip(P1, vec![update(peer, state, incarnation)])
@@ -97,7 +88,7 @@ pub fn state_of(members: &[Update], peer: Peer) -> Option<State> {
 /// Returns the actions in a response. The response to a query has none.
 pub fn actions(response: &Response) -> &[Action] {
     match response {
-        Response::bootstrap(actions)
+        Response::pass_until_gone(actions)
         | Response::sync(actions)
         | Response::gossip(actions)
         | Response::receive(actions)
@@ -106,8 +97,7 @@ pub fn actions(response: &Response) -> &[Action] {
         | Response::pass(actions)
         | Response::tick(actions)
         | Response::wait(actions)
-        | Response::update_metadata(actions)
-        | Response::leave(actions) => actions,
+        | Response::update_metadata(actions) => actions,
         _ => &[],
     }
 }
@@ -148,9 +138,4 @@ pub fn sync_to(response: &Response, receiver: Peer) -> Option<&[Update]> {
         Action::Sync { to, members } if *to == receiver => Some(members.as_slice()),
         _ => None,
     })
-}
-
-/// Returns whether `action` is a `MembershipChange`.
-pub fn is_change(action: &Action) -> bool {
-    matches!(action, Action::Changed { .. })
 }

@@ -2,15 +2,15 @@
 //!
 //! For each peer, the model keeps the *candidates*: every record that some safe design could have.
 //! Messages and time add candidates, and each read narrows them to the record that the submission
-//! has. So a late or ignored suspicion passes, and an early suspicion does not.
+//! has. So a late suspicion passes, and an early suspicion does not.
 
 mod candidate;
 mod reads;
 
 use std::collections::BTreeMap;
 
-use candidate::{Candidate, Entry, Probing};
-use ex04_protocol::{Answers, Config, Metadata, Peer, Record, Request, Response, SELF, Script, State, Step, Update};
+use candidate::{Candidate, Probing};
+use ex04_protocol::{Answers, Config, Metadata, Peer, Record, Request, Response, SELF, Script, Step, Update};
 use judge::{Case, Violation};
 
 /// The rounds for which an unanswered probe may still cause a suspicion, if ticks measure time.
@@ -72,7 +72,7 @@ impl Model {
             Step::gossip { updates, .. } => self.receive_updates(updates, None),
             Step::gossip_record { record } | Step::sync_record { record } => self.receive_record(record),
 
-            Step::sync_request { from } => self.peer(*from).advance(|old| Some(old.after_sync_request(*from))),
+            Step::sync_request { from } => self.peer(*from).advance(|old| old.after_sync_request(*from)),
             Step::receive {
                 request: Request::Ping { from, .. },
                 ..
@@ -129,9 +129,8 @@ impl Model {
 
     /// Applies a whole round, after which old unanswered probes are a round closer to their end.
     fn pass_round(&mut self) {
-        let has_relays = self.has_relays();
         for (&peer, model) in &mut self.peers {
-            if model.is_reachable(peer, has_relays) {
+            if model.is_reachable(peer) {
                 model.suspectable_rounds = model.suspectable_rounds.saturating_sub(1);
             }
         }
@@ -143,9 +142,8 @@ impl Model {
     fn age_records(&mut self) {
         self.has_aged = true;
 
-        let has_relays = self.has_relays();
         for (&peer, model) in &mut self.peers {
-            if !model.is_reachable(peer, has_relays) {
+            if !model.is_reachable(peer) {
                 model.suspectable_rounds = PROBE_ROUNDS;
             }
 
@@ -156,13 +154,6 @@ impl Model {
             };
             model.advance(|old| Some(old.after_round(probing, self.config)));
         }
-    }
-
-    /// Returns whether all peers but one are healthy, so that an indirect probe of the remaining
-    /// peer succeeds through any relay.
-    fn has_relays(&self) -> bool {
-        let healthy = self.peers.values().filter(|model| model.is_healthy()).count();
-        healthy > 0 && healthy + 1 == self.peers.len()
     }
 }
 
@@ -188,20 +179,6 @@ impl PeerModel {
         self.candidates = Some(candidates);
     }
 
-    /// Returns whether the record is not open, and every candidate satisfies `holds`.
-    fn is_certain(&self, holds: fn(Option<&Entry>) -> bool) -> bool {
-        let Some(candidates) = &self.candidates else {
-            return false;
-        };
-        candidates.iter().all(|candidate| holds(candidate.entry.as_ref()))
-    }
-
-    /// Returns whether the peer answers, and is certainly recorded as `Alive`.
-    fn is_healthy(&self) -> bool {
-        let is_alive = |entry: Option<&Entry>| entry.is_some_and(|entry| entry.state == State::Alive);
-        self.answers == Answers::Always && self.suspectable_rounds == 0 && self.is_certain(is_alive)
-    }
-
     /// Returns whether the record is not open, and no candidate has an address other than `address`.
     fn is_at_address(&self, address: Peer) -> bool {
         let Some(candidates) = &self.candidates else {
@@ -212,10 +189,8 @@ impl PeerModel {
         entries.all(|entry| entry.address == address)
     }
 
-    /// Returns whether a probe of this peer, whose number is `peer`, certainly gets an `Ack`.
-    fn is_reachable(&self, peer: Peer, has_relays: bool) -> bool {
-        let answers_directly = self.answers == Answers::Always;
-        let answers_through_relay = self.answers == Answers::ToOthers && has_relays;
-        self.is_at_address(peer) && (answers_directly || answers_through_relay)
+    /// Returns whether a probe of this peer, whose number is `peer`, certainly gets a direct `Ack`.
+    fn is_reachable(&self, peer: Peer) -> bool {
+        self.is_at_address(peer) && self.answers == Answers::Always
     }
 }

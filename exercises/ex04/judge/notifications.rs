@@ -7,12 +7,11 @@ use ex04_protocol::{Action, Peer, Response, Script, Step, Update, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
 use proptest::{collection::vec, prelude::*, sample::select};
 
-use crate::judge::messages::{actions, alive, all_in, is_change, report, silence, watch};
+use crate::judge::messages::{actions, alive, report, silence, watch};
 use crate::judge::progress::some_effect;
-use crate::judge::scenario::{Scenario, play};
-use crate::judge::{P1, P2, P3, P4, P5, PAST_A_WORD};
+use crate::judge::{P1, P3, P4, P5};
 
-/// R4: exactly one `MembershipChange` reports each change of state, with the old and new state.
+/// R3: exactly one `MembershipChange` reports each change of state, with the old and new state.
 pub fn each_state_change_is_reported_once(property: &mut PropertyRunner<Script>) -> Verdict {
     let own_decisions_are_not_reported = [1, 2, 3].map(|peers| {
         let mut script = vec![sync(alive(1..=peers)), members(), silence(P1)];
@@ -24,14 +23,7 @@ pub fn each_state_change_is_reported_once(property: &mut PropertyRunner<Script>)
         .cases(96)
         .forall(messages_and_reads(), reports_each_change_once)
         .and_then(|| property.every(own_decisions_are_not_reported, reports_each_change_once));
-    property
-        .require_progress(verdict, some_effect(&[sync(alive(P1..=P3)), members()]))
-        .and_then(|| {
-            play(
-                property,
-                vec![repeated_change_is_not_reported(), batch_is_reported_in_part()],
-            )
-        })
+    property.require_progress(verdict, some_effect(&[sync(alive(P1..=P3)), members()]))
 }
 
 /// Generates updates and `SyncRequest`s, each followed by a read of the members. p5 is unknown at
@@ -54,7 +46,7 @@ fn messages_and_reads() -> impl Strategy<Value = Vec<Step>> {
 /// Checks that each reported change starts from the state that was last reported, and that
 /// `all_members` shows the reported states.
 fn reports_each_change_once(case: &Case<'_, Script>) -> Result<(), Violation> {
-    let mut reported_states = BTreeMap::new();
+    let mut reported_states = BTreeMap::<Peer, State>::new();
     for (at, _, response) in case.steps() {
         for action in actions(response) {
             let Action::Changed { peer, old, new } = *action else {
@@ -65,13 +57,14 @@ fn reports_each_change_once(case: &Case<'_, Script>) -> Result<(), Violation> {
                 continue;
             };
 
-            let expected = format!("only a change of p{peer} from {previous:?} to another state");
+            let expected = format!("only a change of p{peer} from {previous:?}");
             let actual = format!("a MembershipChange from {old:?} to {new:?}");
-            ensure!(old == previous && new != previous, Violation::new(at, expected, actual));
+            ensure!(old == previous, Violation::new(at, expected, actual));
         }
 
         if let Response::members(members) = response {
             check_states_were_reported(at, members, &reported_states)?;
+            reported_states = members.iter().map(|member| (member.peer, member.state)).collect();
         }
     }
     Ok(())
@@ -86,10 +79,9 @@ fn check_states_were_reported(
     for member in members {
         let actual = match reported_states.get(&member.peer) {
             Some(state) if *state == member.state => continue,
-            Some(state) => format!("the latest was to {state:?}"),
-            // An unknown member that is dead or has left need not be reported.
-            None if matches!(member.state, Dead | Left) => continue,
-            None => "none was returned".to_owned(),
+            Some(state) => format!("none since it was {state:?}"),
+            // An arrival has no old state, and need not be reported.
+            None => continue,
         };
         return Err(Violation::new(
             at,
@@ -98,34 +90,4 @@ fn check_states_were_reported(
         ));
     }
     Ok(())
-}
-
-/// Returns a scenario in which p2 passes through each state again and again, and is then forgotten.
-/// Each change must be reported, but not the forgetting.
-fn repeated_change_is_not_reported() -> Scenario {
-    const RETENTION: u16 = 3;
-
-    let mut scenario = Scenario::configured(2, |config| config.retention = RETENTION);
-    let mut old = Alive;
-    let mut incarnation = 0;
-    for new in [Suspect, Alive, Suspect, Dead, Alive, Left, Alive, Dead] {
-        if new == Alive {
-            incarnation += 1;
-        }
-        scenario = scenario.emits(report(P2, new, incarnation), [Action::Changed { peer: P2, old, new }]);
-        old = new;
-    }
-    scenario.never(pass(2 * RETENTION), "no MembershipChange", is_change)
-}
-
-/// Returns a scenario in which one message brings many deaths, which must all be reported.
-fn batch_is_reported_in_part() -> Scenario {
-    let victims = P2..=PAST_A_WORD;
-    let deaths = gossip(P1, all_in(Dead, victims.clone()));
-    let changes = victims.map(|peer| Action::Changed {
-        peer,
-        old: Alive,
-        new: Dead,
-    });
-    Scenario::with_peers(PAST_A_WORD).emits(deaths, changes)
 }

@@ -2,33 +2,26 @@
 
 use std::collections::BTreeMap;
 
-use ex04_protocol::State::{Alive, Dead, Suspect};
-use ex04_protocol::{Record, Response, SELF, Script, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, ensure, with_suffix};
+use ex04_protocol::State::{Alive, Suspect};
+use ex04_protocol::{SELF, Script, Step, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation, with_suffix};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 use crate::judge::messages::{alive, announced_incarnation, publish, report, update};
-use crate::judge::{P1, P2, PAST_A_BYTE};
+use crate::judge::{P1, P2};
 
 /// The "few ticks" within which a member must gossip its update.
 const GRACE_ROUNDS: u16 = 3;
 
-/// R7, R8: within a few ticks, a member gossips that it is `Alive` with an incarnation above every
-/// accusation, and above that of its older metadata. It never gossips outdated metadata of its own.
+/// R5: within a few ticks, a member gossips that it is `Alive` with an incarnation above every
+/// suspicion, and above that of its older metadata.
 pub fn refutations_and_metadata_updates_raise_the_incarnation(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = vec(event(), 1..8).prop_map(|events| [vec![meet_peers()], events].concat());
-    let ending = [pass(GRACE_ROUNDS), last_sent(SELF)];
-
-    let mut counter_wraps = vec![meet_peers()];
-    for key in 0..PAST_A_BYTE {
-        counter_wraps.push(publish(&format!("k{key}"), "v"));
-    }
-    counter_wraps.extend(ending.clone());
+    let ending = [pass(GRACE_ROUNDS)];
 
     property
         .cases(96)
         .forall(with_suffix(scripts, &ending), announces_each_change)
-        .and_then(|| property.burst(&counter_wraps, announces_each_change))
 }
 
 /// Returns the first step of each script, which gives the member peers to gossip to.
@@ -49,9 +42,8 @@ fn event() -> impl Strategy<Value = Step> {
 
 /// Generates a `Sync` or `Gossip` whose updates are mostly accusations of the local member.
 fn accusing_message() -> impl Strategy<Value = Step> {
-    let incarnations = select(vec![0, 1, 2, 3, 900, 1 << 40]);
-    let accusation =
-        (select(vec![Suspect, Dead]), incarnations).prop_map(|(state, number)| update(SELF, state, number));
+    let incarnations = select(vec![0, 1, 2, 3, 900]);
+    let accusation = incarnations.prop_map(|number| update(SELF, Suspect, number));
 
     // An update that loses, or that has been refuted, must not end the handling of its message.
     let losing_update = Just(update(P1, Alive, 0));
@@ -71,8 +63,7 @@ struct Announcements {
     metadata: BTreeMap<String, String>,
 }
 
-/// Checks that, at each `last_sent` step, the member has announced a high enough incarnation with
-/// all of its metadata.
+/// Checks that, after [`GRACE_ROUNDS`], the member has announced a high enough incarnation.
 fn announces_each_change(case: &Case<'_, Script>) -> Result<(), Violation> {
     // Without peers, which shrinking may remove, there is nobody to tell.
     let has_peers = case.steps().next().is_some_and(|(_, step, _)| *step == meet_peers());
@@ -85,12 +76,8 @@ fn announces_each_change(case: &Case<'_, Script>) -> Result<(), Violation> {
         announcements.raise_needed_incarnation(step);
         announcements.sent = announcements.sent.max(announced_incarnation(response).unwrap_or(0));
 
-        if let Response::last_sent(record) = response {
-            // The step before this read has given the member its last chance.
-            announcements.check_incarnation(at - 1)?;
-            if let Some(record) = record {
-                announcements.check_metadata(at, record)?;
-            }
+        if *step == pass(GRACE_ROUNDS) {
+            announcements.check_incarnation(at)?;
         }
     }
     Ok(())
@@ -129,30 +116,6 @@ impl Announcements {
             self.needed
         );
         let violation = Violation::new(at, expected, format!("none is above {}", self.sent));
-        Err(violation.rule("R7: an accusation, like `update_metadata`, raises the gossiped incarnation."))
-    }
-
-    /// Checks that the sent `record` has all of the member's metadata, unless the record omits the
-    /// metadata or has an older incarnation.
-    fn check_metadata(&self, at: usize, record: &Record) -> Result<(), Violation> {
-        let Some(sent_metadata) = &record.metadata else {
-            return Ok(());
-        };
-        if record.update.incarnation != self.sent {
-            return Ok(());
-        }
-
-        for pair in self.metadata.clone() {
-            ensure!(
-                sent_metadata.contains(&pair),
-                Violation::new(
-                    at,
-                    format!("the metadata {:?}", self.metadata),
-                    format!("{sent_metadata:?}")
-                )
-                .rule("R8: a member's own update carries all of its metadata.")
-            );
-        }
-        Ok(())
+        Err(violation.rule("R5: an accusation, like `update_metadata`, raises the gossiped incarnation."))
     }
 }

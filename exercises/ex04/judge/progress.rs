@@ -1,9 +1,10 @@
 //! Guards against vacuous passes by members that do nothing.
 
-use ex04_protocol::{Response, Script, Step, Wait};
+use ex04_protocol::{Action, Response, Script, Step, steps::*};
 use judge::Progress;
 
-use crate::judge::messages::actions;
+use crate::judge::P1;
+use crate::judge::messages::{actions, alive};
 
 /// Returns the requirement that `script` has some effect. The script uses only steps that the
 /// property already needs.
@@ -17,8 +18,13 @@ fn shows_an_effect(response: &Response) -> bool {
         Response::members(members) => !members.is_empty(),
         Response::alive_members(alive) => !alive.peers.is_empty(),
         Response::is_alive(is_alive) => *is_alive,
-        Response::until(wait) | Response::spread(wait) => matches!(wait, Wait::Rounds(_)),
-        Response::count_repeats(rounds) => *rounds > 0,
         _ => !actions(response).is_empty(),
     }
+}
+
+/// Returns the requirement that a member probes, without which it suspects nobody wrongly.
+pub fn some_probe() -> Progress<'static, Script> {
+    let has_ping =
+        |response: &Response| matches!(response, Response::pass(actions) if actions.contains(&Action::Ping(P1)));
+    Progress::new(&[sync(alive([P1])), pass(3)], "no tick sends a Ping", has_ping)
 }

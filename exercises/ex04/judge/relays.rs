@@ -1,19 +1,18 @@
 //! Probes on behalf of other members.
 
-use ex04_protocol::State::{Alive, Suspect};
-use ex04_protocol::{Action, Answers, INTERVAL, Peer, PingReq, Request, Script, Step, steps::*};
-use judge::generators::long_lengths;
+use ex04_protocol::State::Alive;
+use ex04_protocol::{Action, Answers, Peer, PingReq, Request, SELF, Script, Step, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
 use proptest::{collection::vec, prelude::*, sample::select};
 
-use crate::judge::messages::{actions, alive, ping_req, relayed_ack, report, silence};
+use crate::judge::messages::{actions, alive, ping_req, silence};
 use crate::judge::progress::some_effect;
 use crate::judge::scenario::{Scenario, play};
-use crate::judge::{P1, P2, P3, P4, P6, P7, P9, PAST_A_BYTE};
+use crate::judge::{P1, P2, P3, P4, P6, P7};
 
-/// R14: a `PingReq` causes a `Ping`, whose `Ack` is relayed with the `seq` of the request.
+/// R10: a `PingReq` causes a `Ping`, whose `Ack` is relayed with the `seq` of the request.
 pub fn ping_req_pings_the_target_and_relays_its_ack(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = any::<[u64; 2]>().prop_map(|[first_seq, second_seq]| {
+    let scripts = [1..1000_u64, 1000..2000].prop_map(|[first_seq, second_seq]| {
         vec![
             sync(alive(P1..=P3)),
             ping_reqs(vec![ping_req(P1, P2, first_seq)]),
@@ -21,35 +20,7 @@ pub fn ping_req_pings_the_target_and_relays_its_ack(property: &mut PropertyRunne
         ]
     });
 
-    let start = |peers, target_state| {
-        Scenario::configured(peers, |config| config.suspicion = 9).then([pass(7), report(P1, target_state, 0)])
-    };
-    let unknown_requester_is_ignored = then_relays_for(start(1, Alive), P9);
-    let suspected_target_is_not_probed = then_relays_for(start(1, Suspect), P9);
-    let ack_goes_to_the_stored_address = then_relays_for(start(2, Alive), P2);
-    let fixed = vec![
-        unknown_requester_is_ignored,
-        suspected_target_is_not_probed,
-        ack_goes_to_the_stored_address,
-    ];
-
-    property
-        .cases(24)
-        .forall(scripts, relays_each_request)
-        .and_then(|| play(property, fixed))
-}
-
-/// Extends `scenario` with three requests of `requester` to probe p1, which come from the address of
-/// p9. A `seq` is reused, and a tick comes between each `Ping` and its `Ack`.
-fn then_relays_for(mut scenario: Scenario, requester: Peer) -> Scenario {
-    for seq in [0, 2, 2] {
-        let request = Request::PingReq(ping_req(requester, P1, seq));
-        scenario = scenario
-            .emits(receive(P9, request), [Action::Ping(P1)])
-            .emits(tick(), [Action::Ack { to: P9, seq, from: P1 }])
-            .then([wait(INTERVAL)]);
-    }
-    scenario
+    property.cases(24).forall(scripts, relays_each_request)
 }
 
 /// Checks that each `PingReq` for a known live peer causes a `Ping` and a relayed `Ack`.
@@ -75,36 +46,34 @@ fn relays_each_request(case: &Case<'_, Script>) -> Result<(), Violation> {
 
 /// Checks that the `actions` of the step `at` ping the target of `request` and relay its `Ack`.
 fn check_relayed(at: usize, request: PingReq, actions: &[Action]) -> Result<(), Violation> {
-    for expected in [Action::Ping(request.target), relayed_ack(request)] {
-        ensure!(
-            actions.contains(&expected),
-            Violation::new(at, format!("{expected:?}"), format!("{actions:?}"))
-        );
-    }
+    let PingReq { from, target, seq } = request;
+    // The `Ack` may name the target or the relay.
+    let is_relayed = [target, SELF].into_iter().any(|name| {
+        actions.contains(&Action::Ack {
+            to: from,
+            seq,
+            from: name,
+        })
+    });
+
+    let expected = format!("a Ping to p{target}, and an Ack {seq} to p{from}");
+    ensure!(
+        actions.contains(&Action::Ping(target)) && is_relayed,
+        Violation::new(at, expected, format!("{actions:?}"))
+    );
     Ok(())
 }
 
-/// R14: concurrent `PingReq`s each get their own `Ack`, even with the same target or `seq`.
+/// R10: concurrent `PingReq`s each get their own `Ack`, even with the same target or `seq`.
 pub fn concurrent_ping_reqs_each_get_their_own_ack(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = (vec(P1..=P4, 2..6), any::<u64>()).prop_map(|(targets, first_seq)| {
+    let scripts = (vec(P1..=P4, 2..6), 0..1000_u64).prop_map(|(targets, first_seq)| {
         vec![
             sync(alive(P1..=P7)),
             ping_reqs(alternating_requests(&targets, first_seq)),
         ]
     });
 
-    let mut pending_requests_are_limited = Vec::new();
-    for count in long_lengths(usize::from(PAST_A_BYTE)) {
-        let targets: Vec<Peer> = [P1, P1, P2, P2].into_iter().cycle().take(count).collect();
-        let requests = alternating_requests(&targets, 0);
-        let acks = requests.iter().copied().map(relayed_ack);
-        pending_requests_are_limited.push(Scenario::with_peers(P7).emits(ping_reqs(requests.clone()), acks));
-    }
-
-    property
-        .cases(24)
-        .forall(scripts, relays_each_request)
-        .and_then(|| play(property, pending_requests_are_limited))
+    property.cases(24).forall(scripts, relays_each_request)
 }
 
 /// Returns a request for each of the `targets`. p6 and p7 take turns, and each numbers its own
@@ -121,7 +90,7 @@ fn alternating_requests(targets: &[Peer], first_seq: u64) -> Vec<PingReq> {
     requests
 }
 
-/// R14: no `Ack` is relayed unless the target responds.
+/// R10: no `Ack` is relayed unless the target responds.
 pub fn ping_req_gets_no_ack_if_the_target_is_unresponsive(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (0..4_u16, vec(event_around_silent_p2(), 1..10)).prop_map(|(rounds_before, events)| {
         let start = vec![sync(alive(P1..=P3)), pass(rounds_before), silence(P2)];
@@ -134,10 +103,9 @@ pub fn ping_req_gets_no_ack_if_the_target_is_unresponsive(property: &mut Propert
         receive(P1, Request::PingReq(ping_req(P1, P2, 1))),
         pass(1),
     ];
-    let fixed = [Answers::Never, Answers::WithWrongName].map(earlier_ack_is_relayed_again);
     property
         .require_progress(verdict, some_effect(&acts))
-        .and_then(|| play(property, fixed.into()))
+        .and_then(|| play(property, vec![earlier_ack_is_relayed_again()]))
 }
 
 /// Generates a request to probe p2, an answered request to probe p1, or a round.
@@ -175,14 +143,12 @@ fn never_acks_for_a_silent_peer(case: &Case<'_, Script>) -> Result<(), Violation
     Ok(())
 }
 
-/// Returns a scenario in which p2 answers one relayed probe, and reacts to the next as `answers`
-/// says, while the other peers keep answering.
-fn earlier_ack_is_relayed_again(answers: Answers) -> Scenario {
-    // Passing on an `Ack` under the name of p3, which sent it, vouches for nobody else.
-    let is_false_ack = |action: &Action| matches!(action, Action::Ack { from, .. } if *from != P3);
+/// Returns a scenario in which p2 answers one relayed probe, but not the next.
+fn earlier_ack_is_relayed_again() -> Scenario {
+    let is_false_ack = |action: &Action| matches!(action, Action::Ack { .. });
 
     Scenario::with_peers(3)
-        .then([pass(3), ping_reqs(vec![ping_req(P1, P2, 4)]), behave(P2, answers)])
+        .then([pass(3), ping_reqs(vec![ping_req(P1, P2, 4)]), silence(P2)])
         .never(
             receive(P1, Request::PingReq(ping_req(P1, P2, 5))),
             "no Ack",

@@ -1,19 +1,16 @@
 //! The critical checks of a member's records. They allow the member to be late or cautious, but not
 //! wrong.
 
-use ex04_protocol::State::{Dead, Left};
-use ex04_protocol::{Answers, INTERVAL, Script, Step, steps::*};
+use ex04_protocol::State::{Alive, Dead, Left, Suspect};
+use ex04_protocol::{Answers, INTERVAL, Peer, SELF, Script, Step, steps::*};
 use judge::{Epilogue, PropertyRunner, Verdict, shrink};
 
-use crate::judge::bursts::{LARGE_CLUSTER, many_deaths, many_keys};
 use crate::judge::histories::{peer_histories, short_timeouts, unordered_updates, updates_that_add_nobody};
-use crate::judge::messages::{alive, ping_req, relayed_ack, silence, update, watch};
+use crate::judge::messages::{alive, all_in, report, silence, update, watch};
 use crate::judge::model::holds_only_safe_records;
-use crate::judge::scenario::{Scenario, play};
-use crate::judge::{P1, P2, P3, precedence_scenarios, probes, suspicion};
-
-/// The `seq` of another member's probe, unlike the numbers that the member has used itself.
-const RELAYED_SEQ: u64 = 77;
+use crate::judge::progress::some_probe;
+use crate::judge::scenario::Scenario;
+use crate::judge::{P1, P2, P3};
 
 /// Enough rounds for a silent peer to be suspected, or for a short suspicion or retention to end.
 const EPILOGUE_ROUNDS: u16 = 8;
@@ -30,32 +27,17 @@ const TIMERS_RUN_OUT: Epilogue<Step> = Epilogue {
     is_query: |step| matches!(step, Step::stored { .. }),
 };
 
-/// Returns the scripts of all `groups` of scenarios, without their expectations.
-fn scripts_of(groups: impl IntoIterator<Item = Vec<Scenario>>) -> Vec<Vec<Step>> {
-    groups.into_iter().flatten().map(Scenario::into_script).collect()
-}
-
-/// R6, R8: an older update never replaces a newer one or revives a member, and a newer `Alive`,
-/// `Dead` or `Left` is never lost.
+/// R4: an older update never replaces a newer one or revives a member, and a winning update is
+/// never lost.
 pub fn stale_updates_never_replace_newer_ones(property: &mut PropertyRunner<Script>) -> Verdict {
-    let table_has_a_fixed_size = vec![Scenario::with_peers(LARGE_CLUSTER)];
-    let fixed = scripts_of([
-        precedence_scenarios::equal_incarnations(),
-        precedence_scenarios::older_updates(),
-        precedence_scenarios::revivals(),
-        precedence_scenarios::newer_updates(),
-        table_has_a_fixed_size,
-    ]);
-
     let verdict = property.tolerating_panics(&updates_that_add_nobody(), |property| {
-        let verdict = property.every(fixed, holds_only_safe_records);
+        let verdict = property.every(pairs_of_updates(), holds_only_safe_records);
 
         property.epilogue(PEERS_FALL_SILENT).cases(128);
         verdict.and_then(|| property.forall(unordered_updates(), holds_only_safe_records))
     });
     verdict
         .and_then(|| property.every(shrink::never(probe_overwrites_a_death()), holds_only_safe_records))
-        .and_then(|| property.burst(&many_keys(), holds_only_safe_records))
         .and_then(|| property.burst(&many_deaths(), holds_only_safe_records))
 }
 
@@ -63,8 +45,8 @@ pub fn stale_updates_never_replace_newer_ones(property: &mut PropertyRunner<Scri
 /// timeout.
 fn probe_overwrites_a_death() -> Vec<Vec<Step>> {
     /// The member must not be dead already, or the statement would leave the update open.
-    const LONG_SUSPICION: u16 = 30;
-    const PAST_DIRECT_TIMEOUT_MS: u64 = 300;
+    const LONG_SUSPICION: u16 = 200;
+    const PAST_DIRECT_TIMEOUT_MS: u64 = INTERVAL * 3 / 10;
     let answers_and_delays = [
         (Answers::Never, 0),
         (Answers::Never, PAST_DIRECT_TIMEOUT_MS),
@@ -89,55 +71,76 @@ fn probe_overwrites_a_death() -> Vec<Vec<Step>> {
     scripts
 }
 
-/// R13, R11, R12, R16: a member that answers, directly or through a relay, is not suspected. None
-/// is declared dead before its suspicion has lasted, or forgotten before `dead_retention`.
+/// R9, R7, R12: a member that answers is not suspected. None is declared dead before its suspicion
+/// has lasted, or after a refutation, and none is forgotten before `dead_retention`.
 pub fn members_are_never_suspected_or_removed_early(property: &mut PropertyRunner<Script>) -> Verdict {
-    let fixed = scripts_of([
-        probes::timely_ack_is_missed(),
-        suspicion::deadlines(),
-        relayed_probe_replaces_the_own_probe(),
-    ]);
-    let verdict = property.every(fixed, holds_only_safe_records);
+    let verdict = property.every(early_timeouts(), holds_only_safe_records);
+    let verdict = property.require_progress(verdict, some_probe());
 
     property.epilogue(TIMERS_RUN_OUT).cases(128);
     let check_histories = |property: &mut PropertyRunner<Script>| {
         property.forall(peer_histories(short_timeouts()), holds_only_safe_records)
     };
-    verdict
-        .and_then(|| property.tolerating_panics(&updates_that_add_nobody(), check_histories))
-        .and_then(|| play(property, relay_loses_an_ack()))
+    verdict.and_then(|| property.tolerating_panics(&updates_that_add_nobody(), check_histories))
 }
 
-/// Returns scenarios in which a `PingReq` arrives while the member's own probe is pending, perhaps
-/// with the same `seq`.
-fn relayed_probe_replaces_the_own_probe() -> Vec<Scenario> {
-    /// Enough rounds to probe p1, which is reachable only through the others.
-    const ROUNDS: u64 = 8;
+/// Returns scripts in which a timeout is too short, or outlives its cause.
+fn early_timeouts() -> [Vec<Step>; 4] {
+    let long_suspicion = || Scenario::configured(2, |config| config.suspicion = 2000).then([silence(P2)]);
+    let own_suspicion_is_short = long_suspicion().then([pass(80)]);
+    let reported_suspicion_is_short = long_suspicion().then([report(P2, Suspect, 0), pass(80)]);
 
-    let mut scenarios = Vec::new();
-    // Most members number their probes from 0 or 1.
-    for first_seq in [0, 1] {
-        let mut scenario = Scenario::with_peers(3).then([behave(P1, Answers::ToOthers)]);
-        for seq in first_seq..first_seq + ROUNDS {
-            let request = ping_reqs(vec![ping_req(P3, P2, seq)]);
-            scenario = scenario.then([tick(), request, wait(INTERVAL), members()]);
+    let refuted_suspect_dies = Scenario::with_peers(2).then([report(P2, Suspect, 0), report(P2, Alive, 1), pass(40)]);
+    let returned_member_is_forgotten = Scenario::configured(2, |config| config.retention = 5).then([
+        report(P2, Dead, 0),
+        report(P2, Alive, 1),
+        stored(P2),
+        pass(12),
+    ]);
+
+    [
+        own_suspicion_is_short,
+        reported_suspicion_is_short,
+        refuted_suspect_dies,
+        returned_member_is_forgotten,
+    ]
+    .map(Scenario::into_script)
+}
+
+/// Returns a script for each pair of states and each order of their incarnations. The second update
+/// comes in a `Gossip` or a `Sync`, behind updates that are ignored or refuted.
+fn pairs_of_updates() -> Vec<Vec<Step>> {
+    let states = [Alive, Suspect, Dead, Left];
+
+    let mut scripts = Vec::new();
+    for old in states {
+        for new in states {
+            for incarnation in [2, 3, 4, 1 << 32] {
+                let batch = vec![
+                    update(P1, Alive, 0),
+                    update(SELF, Suspect, 0),
+                    update(P2, new, incarnation),
+                ];
+                for delivery in [gossip(P1, batch.clone()), sync(batch)] {
+                    scripts.push(
+                        Scenario::with_peers(2)
+                            .then([report(P2, old, 3), delivery])
+                            .into_script(),
+                    );
+                }
+            }
         }
-        scenarios.push(scenario);
     }
-    scenarios
+    scripts
 }
 
-/// Returns scenarios in which the member must relay `Ack`s. Without a working relay, others would
-/// suspect a member that only they cannot reach.
-fn relay_loses_an_ack() -> Vec<Scenario> {
-    let first = ping_req(P1, P2, RELAYED_SEQ);
-    let same_target = ping_req(P3, P2, RELAYED_SEQ + 1);
-    let same_seq = ping_req(P3, P1, RELAYED_SEQ);
+/// Returns a script in which over 1000 members die, and then old gossip says that they are alive.
+fn many_deaths() -> Vec<Step> {
+    const PEERS: Peer = 1100;
 
-    let mut scenarios = Vec::new();
-    for requests in [vec![first], vec![first, same_target, same_seq]] {
-        let acks = requests.iter().copied().map(relayed_ack);
-        scenarios.push(Scenario::with_peers(3).emits(ping_reqs(requests.clone()), acks));
-    }
-    scenarios
+    let deaths = gossip(P1, all_in(Dead, P2..=PEERS));
+    let old_gossip = gossip(P1, alive(P2..=PEERS));
+    Scenario::configured(PEERS, |config| config.piggyback = PEERS)
+        .then([members(), deaths, pass(1), old_gossip])
+        .into_script()
 }

@@ -3,7 +3,7 @@
 use ex04_protocol::{Action, Config, Peer, Response, Script, Step, Update, name, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure, shrink};
 
-use crate::judge::messages::{actions, alive, entry_of, gossiped};
+use crate::judge::messages::{actions, alive, entry_of};
 
 /// Checks the response to the step with the given index.
 type CheckResponse = Box<dyn Fn(usize, &Response) -> Result<(), Violation>>;
@@ -42,6 +42,11 @@ impl Scenario {
             checks: Vec::new(),
         };
         empty.then([configure(config), sync(alive(1..=peers))])
+    }
+
+    /// Like [`Self::with_peers`], for a scenario that waits for a timeout.
+    pub fn with_short_interval(peers: Peer) -> Self {
+        Self::configured(peers, |config| *config = config.with_short_interval())
     }
 
     /// Returns the steps, followed by a read of the members, for use with another property.
@@ -138,17 +143,4 @@ impl Scenario {
             Ok(())
         })
     }
-
-    /// Appends a step that must gossip `least`, or the same update with a higher incarnation.
-    pub fn gossips(self, step: Step, least: Update) -> Self {
-        let expected = format!("a Gossip with {least:?} (or a higher incarnation)");
-        self.expect(step, &expected, move |response| gossips_at_least(response, least))
-    }
-}
-
-/// Returns whether `response` gossips `least`, or the same update with a higher incarnation.
-pub fn gossips_at_least(response: &Response, least: Update) -> bool {
-    gossiped(response)
-        .iter()
-        .any(|sent| sent.peer == least.peer && sent.state == least.state && sent.incarnation >= least.incarnation)
 }

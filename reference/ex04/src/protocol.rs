@@ -376,12 +376,6 @@ impl GossipProtocol {
     }
 }
 
-impl MemberSelector for GossipProtocol {
-    fn select_random(&self, exclude: &HashSet<MemberId>, count: usize) -> Vec<MemberId> {
-        self.sample(exclude, count)
-    }
-}
-
 fn send(to: SocketAddr, message: GossipMessage) -> GossipAction {
     GossipAction::Send { to, message }
 }

@@ -1,4 +1,4 @@
-//! EX04: a member of a SWIM cluster, without sockets or clocks.
+//! EX04: a member of a SWIM cluster, without sockets.
 //!
 //! Replace each `todo!()` and choose the internal structure of `GossipProtocol`. Keep the names and
 //! types of this interface; the requirements are in the statement. You may split the code into
@@ -42,7 +42,7 @@ pub struct Member {
     pub incarnation: Incarnation,
     /// The metadata that the member publishes.
     pub metadata: HashMap<String, String>,
-    /// The time of the last update, for information only.
+    /// The time of the last update.
     pub last_update: Instant,
 }
 
@@ -245,13 +245,6 @@ impl GossipProtocol {
     #[must_use]
     pub fn get_metadata(&self, id: &MemberId) -> Option<&HashMap<String, String>> {
         let _ = id;
-        todo!()
-    }
-}
-
-impl MemberSelector for GossipProtocol {
-    fn select_random(&self, exclude: &HashSet<MemberId>, count: usize) -> Vec<MemberId> {
-        let _ = (exclude, count);
         todo!()
     }
 }

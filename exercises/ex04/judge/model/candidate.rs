@@ -1,10 +1,14 @@
 //! One record that a safe member may hold about a peer, and the records that may follow it.
 
 use ex04_protocol::State::{self, Alive, Dead, Left, Suspect};
-use ex04_protocol::{Config, Metadata, Peer, Record};
+use ex04_protocol::{Config, Metadata, Peer, Record, TIMEOUTS_PER_INTERVAL};
 
 /// An age at which any timer may have expired.
 pub const VERY_OLD: u64 = 1 << 32;
+
+/// The most `suspicion_multiplier` that a round of suspicion may take. The multiplier may apply to
+/// the probe timeout, and then to a logarithm below 1.
+const MULTIPLIER_PER_ROUND: u64 = 4 * TIMEOUTS_PER_INTERVAL;
 
 /// A stored record. `Left` counts as `Dead`, because confusing them does no harm.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
@@ -79,7 +83,7 @@ impl Candidate {
         Self { entry, age }
     }
 
-    /// Returns the safe outcomes of the update `record` (R6, R8), or `None` if the statement leaves
+    /// Returns the safe outcomes of the update `record` (R4, R6), or `None` if the statement leaves
     /// the outcome open.
     pub fn after_update(self, record: &Record) -> Option<Vec<Self>> {
         let Some(old) = &self.entry else {
@@ -90,30 +94,39 @@ impl Candidate {
         let is_older = new.incarnation < old.incarnation;
 
         let outcomes = match (old.state, new.state) {
+            (_, Alive | Suspect) if is_older => vec![self],
+            // In the paper, a death is final and overrides any incarnation. Many designs differ.
+            (Dead | Left, _) if is_newer => return None,
+            (Dead | Left, Dead | Left) => return None,
+            (_, Dead | Left) if is_older => return None,
+
             (_, Alive) if is_newer => vec![Self::new(new, 0)],
-            (Alive, Alive) if !is_older => with_either_content(old, &new, 0),
-            (_, Alive) => vec![self],
-
-            (Dead | Left, _) => return None,
-
-            (_, Suspect) if is_older => vec![self],
-            (_, Suspect) => {
-                // A running suspicion may keep its deadline, and ignoring a suspicion is safe.
-                let age = if old.state == Suspect { self.age } else { 0 };
-                let mut outcomes = with_either_content(old, &new, age);
-                outcomes.push(self);
-                outcomes
+            (_, Alive) | (Dead | Left, Suspect) => {
+                let unchanged = Entry {
+                    state: old.state,
+                    ..new
+                };
+                with_either_content(old, &unchanged, self.age)
             }
 
-            (_, Dead | Left) if is_older => return None,
-            (_, Dead | Left) => with_either_content(old, &new, 0),
+            // A running suspicion may keep its deadline.
+            (Suspect, Suspect) => with_either_content(old, &new, self.age),
+            // A design whose `leave` raises the incarnation may ignore this update.
+            _ if record.update.state == Left && !is_newer => [with_either_content(old, &new, 0), vec![self]].concat(),
+            _ => with_either_content(old, &new, 0),
         };
         Some(outcomes)
     }
 
-    /// Returns the safe outcomes of a `SyncRequest` from `address`. The request may add its sender
-    /// or correct the sender's address, and changes nothing else.
-    pub fn after_sync_request(self, address: Peer) -> Vec<Self> {
+    /// Returns the safe outcomes of a `SyncRequest` from `address`. The outcome is open for a dead
+    /// member, which asks to join again.
+    pub fn after_sync_request(self, address: Peer) -> Option<Vec<Self>> {
+        let is_dead = self.state() == Some(Dead);
+        (!is_dead).then(|| self.after_sign_of_life(address))
+    }
+
+    /// Returns this candidate, and the candidate in which the peer is added or moved to `address`.
+    fn seen_at(self, address: Peer) -> Vec<Self> {
         let changed = match self.entry.clone() {
             Some(old) => Entry { address, ..old },
             None => Entry {
@@ -127,11 +140,10 @@ impl Candidate {
     }
 
     /// Returns the safe outcomes of a `Ping`, `PingReq` or `Ack` from `address`. The message may
-    /// have the effects of a `SyncRequest`, and may also lift a suspicion, but revives no dead
-    /// member.
+    /// add its sender or lift a suspicion, but revives no dead member.
     pub fn after_sign_of_life(self, address: Peer) -> Vec<Self> {
         let mut outcomes = Vec::new();
-        for candidate in self.after_sync_request(address) {
+        for candidate in self.seen_at(address) {
             if candidate.state() == Some(Suspect) {
                 outcomes.push(candidate.moved_to(Alive, 0));
             }
@@ -158,8 +170,8 @@ impl Candidate {
     fn after_timeouts(self, probing: Probing, config: Config) -> Vec<Self> {
         let is_suspect = self.state() == Some(Suspect);
         let is_dead = self.state() == Some(Dead);
-        let is_suspicion_over = self.age >= u64::from(config.suspicion);
-        // R16 gives the retention one interval of tolerance.
+        let is_suspicion_over = self.age >= u64::from(config.suspicion) / MULTIPLIER_PER_ROUND;
+        // R12 gives the retention one interval of tolerance.
         let is_retention_over = self.age + 1 >= u64::from(config.retention);
 
         let mut outcomes = Vec::new();

@@ -100,13 +100,13 @@ fn has_state_and_incarnation(candidate: &Candidate, listed: Option<Update>) -> b
 /// Returns the requirement that is broken if a member shows the record `listed`, although only the
 /// candidates in `allowed` are safe. `has_aged` tells whether any time has passed.
 fn broken_rule(listed: Option<Update>, allowed: &[Candidate], has_aged: bool) -> &'static str {
-    const PRECEDENCE: &str = "R6: an update replaces a record only if it wins, and is then not lost.";
+    const PRECEDENCE: &str = "R4: an update replaces a record only if it wins, and is then not lost.";
 
     let is_only_content_wrong = allowed
         .iter()
         .any(|candidate| has_state_and_incarnation(candidate, listed));
     if is_only_content_wrong {
-        return "R8: a record has the address and metadata of the updates that won.";
+        return "R6: a record has the address and metadata of the updates that won.";
     }
     if !has_aged {
         return PRECEDENCE;
@@ -116,10 +116,10 @@ fn broken_rule(listed: Option<Update>, allowed: &[Candidate], has_aged: bool) ->
     let must_be_dead = allowed_entries.all(|entry| entry.state == Dead);
 
     match listed.map(|member| left_as_dead(member.state)) {
-        None => "R16: a member is forgotten only after it has been dead for `dead_retention`.",
-        Some(Dead) => "R13: no member is declared dead before its suspicion has lasted.",
-        Some(_) if must_be_dead => "R6: a dead member returns only through `Alive` with a higher incarnation.",
-        Some(Suspect) => "R12: a member is suspected only if neither it nor a relay acknowledges the probe.",
+        None => "R12: a member is forgotten only after it has been dead for `dead_retention`.",
+        Some(Dead) => "R9: no member is declared dead before its suspicion has lasted.",
+        Some(_) if must_be_dead => "R4: a dead member returns only with a higher incarnation.",
+        Some(Suspect) => "R7: a member that acknowledges its probes is not suspected.",
         Some(_) => PRECEDENCE,
     }
 }
