@@ -12,8 +12,8 @@ use averages::Averages;
 use cluster::Cluster;
 use ex22::{GossipMessage, GossipProtocol};
 use ex22_protocol::{
-    AverageCall, Comparison, DEFAULT_FANOUT, Defaults, Difference, Gossip, KeyCall, KeyState, MemberCall, Message,
-    Mode, Node, Own, Pairs, PausedExchange, Record, Replica, Round, Shares, Update,
+    AverageCall, Comparison, DEFAULT_FANOUT, Difference, Gossip, KeyCall, KeyState, MemberCall, Message, Mode, Node,
+    Own, Pairs, PausedExchange, Record, Replica, Round, Shares, Update,
 };
 use keys::Keys;
 use runner::aio::{Boxed, Flavor, Runtime};
@@ -67,10 +67,6 @@ fn single_node(driver: &mut Driver) -> (&Runtime, &mut GossipProtocol) {
 }
 
 impl Gossip for Driver {
-    fn new_node(&mut self, mode: Mode) -> Defaults {
-        members::new_node(self, mode)
-    }
-
     fn node(&mut self, mode: Mode, fanout: u16) {
         self.node = Some(members::create_node(&self.runtime, mode, fanout));
     }
@@ -111,29 +107,8 @@ impl Gossip for Driver {
         rounds::draws(self, times)
     }
 
-    fn round(&mut self) -> Round<Message> {
+    fn round(&mut self) -> Round {
         rounds::round(self)
-    }
-
-    fn round_in_a_task(&mut self) -> Round<Message> {
-        rounds::round_in_a_task(self)
-    }
-
-    fn addressed_round(&mut self) -> Round<(Node, Message)> {
-        rounds::addressed_round(self)
-    }
-
-    fn advance(&mut self, millis: u64) {
-        let time = Duration::from_millis(millis);
-        self.runtime.block_on(tokio::time::advance(time));
-    }
-
-    fn last_seen(&mut self) -> Vec<(Node, u64)> {
-        members::last_seen(self)
-    }
-
-    fn detect(&mut self, timeout: u64) {
-        members::detect(self, timeout);
     }
 
     fn agree(&mut self, more: u16, difference: Difference) -> Comparison {
@@ -162,28 +137,9 @@ impl Gossip for Driver {
         wait(&self.runtime, cluster.until_met())
     }
 
-    fn watch(&mut self, rounds: u16, timeout: u64) -> u64 {
-        let cluster = self.cluster.get_or_insert_with(Cluster::empty);
-        wait(&self.runtime, cluster.watch(rounds, timeout))
-    }
-
-    fn stop(&mut self, node: Node) {
-        self.cluster.get_or_insert_with(Cluster::empty).stop(node);
-    }
-
-    fn until_dead(&mut self, node: Node, timeout: u64) -> Option<u64> {
-        let cluster = self.cluster.get_or_insert_with(Cluster::empty);
-        wait(&self.runtime, cluster.until_dead(node, timeout))
-    }
-
     fn tell(&mut self, node: Node, updates: Vec<Update>) {
         let cluster = self.cluster.get_or_insert_with(Cluster::empty);
         wait(&self.runtime, cluster.tell(node, updates));
-    }
-
-    fn relocate(&mut self, node: Node, port: u16) {
-        let cluster = self.cluster.get_or_insert_with(Cluster::empty);
-        wait(&self.runtime, cluster.relocate(node, port));
     }
 
     fn settle(&mut self) -> Option<Node> {
@@ -216,26 +172,12 @@ impl Gossip for Driver {
         wait(&self.runtime, self.averages.exchange(node, peer));
     }
 
-    fn exchange_with_itself(&mut self, node: Node) -> bool {
-        let mut has_finished = false;
-        let exchange = async {
-            self.averages.exchange(node, node).await;
-            has_finished = true;
-        };
-        drive(&self.runtime, Box::pin(exchange));
-        has_finished
-    }
-
     fn together(&mut self, exchanges: Vec<PausedExchange>) {
         wait(&self.runtime, self.averages.together(exchanges));
     }
 
     fn average(&mut self, node: Node) -> f64 {
         wait(&self.runtime, self.averages.average(node))
-    }
-
-    fn change(&mut self, node: Node, value: f64) {
-        wait(&self.runtime, self.averages.change(node, value));
     }
 
     fn set(&mut self, replica: Replica, key: u8, value: u8) {
@@ -284,33 +226,12 @@ impl Gossip for Driver {
         }
     }
 
-    fn futures_are_send(&mut self) {
-        fn require_send(_: impl Send) {}
-
-        let (_, node) = single_node(self);
-        require_send((
-            node.announce(String::new()),
-            node.handle_data(GossipMessage::Pull),
-            node.members(),
-            node.select_peers(),
-            node.check_convergence(node),
-        ));
-    }
-
     fn compare(&mut self, one: Vec<Record>, other: Vec<Record>) -> Comparison {
         wait(&self.runtime, convergence::compare(one, other))
     }
 
-    fn compare_after_move(&mut self) -> (Comparison, bool) {
-        wait(&self.runtime, convergence::compare_after_move())
-    }
-
     fn shares(&mut self, node: Node) -> Shares {
         wait(&self.runtime, self.averages.shares(node))
-    }
-
-    fn set_text(&mut self, replica: Replica, key: String, value: String) {
-        wait(&self.runtime, self.keys.set_text(replica, key, value));
     }
 
     fn merge_nodes(&mut self, replica: Replica, nodes: Vec<KeyState>) {

@@ -1,4 +1,4 @@
-//! The hidden checks of EX22: membership, rounds, failure detection, clusters, averages and keys.
+//! The hidden checks of EX22: membership, rounds, clusters, averages and keys.
 //!
 //! Ordinary checks compare responses with the reference's. Critical checks test invariants, and
 //! accept late or cautious answers. Each fixed script is named after the mistake that it catches.
@@ -8,8 +8,6 @@ mod agreement;
 mod averages;
 mod cluster;
 mod convergence;
-mod failure_detection;
-mod key_scripts;
 mod keys;
 mod member_model;
 mod member_safety;
@@ -34,12 +32,7 @@ const NEXT_PORT: u16 = 7001;
 
 const MODES: [Mode; 3] = [Mode::Push, Mode::Pull, Mode::PushPull];
 
-/// More members or keys than one byte can count.
+/// More members than one byte can count.
 const PAST_U8: Node = 257;
-/// More members or keys than a batch of 1024 holds.
+/// More members than a batch of 1024 holds.
 const PAST_A_BATCH: Node = 1025;
-/// A time in milliseconds that 32 bits cannot hold.
-const PAST_U32_MS: u64 = 1 << 32;
-
-/// The tolerance in milliseconds: each of two clock readings may be rounded down.
-const ROUNDING_MS: u64 = 2;

@@ -1,7 +1,6 @@
 //! The protocol of EX22: a single node, a cluster, averaging and keys.
 //!
-//! Time is virtual, in milliseconds. In a round of one second, every running node gossips once, and
-//! each message is answered before the next is sent.
+//! In a round, every node gossips once, and each message is answered before the next is sent.
 
 use std::fmt;
 
@@ -37,9 +36,6 @@ pub const SELF: Node = 0;
 
 /// The fan-out of a new node (R1).
 pub const DEFAULT_FANOUT: u16 = 3;
-
-/// The time between two rounds, in milliseconds.
-pub const INTERVAL: u64 = 1000;
 
 /// `MemberState`, from good to bad.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -102,24 +98,11 @@ pub struct Own {
     pub port: u16,
 }
 
-/// The state of a node that `new` has just created.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Defaults {
-    /// `gossip_interval`, in milliseconds.
-    pub interval_ms: u64,
-    /// `fanout`.
-    pub fanout: u32,
-    /// `mode`.
-    pub mode: Mode,
-    /// The number of known members.
-    pub members: u32,
-}
-
 /// The result of a round of the single node.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Round<M> {
+pub struct Round {
     /// The messages.
-    pub messages: Vec<M>,
+    pub messages: Vec<Message>,
     /// Whether each list of members has a higher heartbeat of `n0` than before the round.
     pub carries_new_heartbeat: bool,
 }
@@ -171,16 +154,10 @@ pub struct KeyState {
 pub enum Difference {
     /// None.
     Nothing,
-    /// The second node received the same updates later.
+    /// A `last_seen`.
     LastSeen,
     /// A heartbeat.
     Heartbeat,
-    /// A state.
-    State,
-    /// An address.
-    Address,
-    /// A metadata entry.
-    Metadata,
     /// The second node lacks a member.
     Missing,
     /// The second node has an extra member.
@@ -200,12 +177,8 @@ pub enum MemberCall {
     Pull,
     /// Calls `gossip_round`.
     Round,
-    /// Calls `gossip_to_peers`.
-    AddressedRound,
     /// Calls `announce` with this port.
     Announce(u16),
-    /// Calls `detect_failures` with this timeout.
-    Detect(u64),
 }
 
 /// A call on an `AggregateGossip` that may overlap with another.
@@ -213,8 +186,6 @@ pub enum MemberCall {
 pub enum AverageCall {
     /// The first node exchanges with the second.
     Exchange(Node, Node),
-    /// Calls `set_local_value`.
-    Change(Node, f64),
 }
 
 /// A call on a `ChitchatCluster` that may overlap with another.
@@ -229,16 +200,10 @@ pub enum KeyCall {
 /// The rounds after which a cluster that still disagrees is taken never to converge.
 pub const SETTLING_ROUNDS: u32 = 100;
 
-/// Returns 4 log2 n + 4 for n `nodes`, with the logarithm rounded up: the bound in rounds of R10.
+/// Returns 4 log2 n + 4 for n `nodes`, with the logarithm rounded up: the bound in rounds of R8.
 pub fn spreading_rounds(nodes: u64) -> u64 {
     let log2 = nodes.max(1).next_power_of_two().trailing_zeros();
     4 * u64::from(log2) + 4
-}
-
-/// Returns the rounds until a stopped node must be `Dead` for all: its last heartbeat spreads, then
-/// twice the timeout passes.
-pub fn detection_rounds(nodes: u64, timeout: u64) -> u64 {
-    spreading_rounds(nodes) + (2 * timeout).div_ceil(INTERVAL) + 1
 }
 
 /// Declares the nodes that the driver creates when a script first mentions them.
@@ -276,8 +241,6 @@ fn implicit_setup(script: &[Step]) -> Vec<String> {
 runner::protocol! {
     /// Steps on a single node, pairs of nodes, a cluster, averages and keys.
     pub trait Gossip {
-        /// Creates a node, and returns its settings.
-        fn new_node(mode: Mode) -> Defaults => "GossipProtocol::new(\"n0\".into(), GossipMode::{mode:?})";
         /// Replaces the single node.
         fn node(mode: Mode, fanout: u16) => "let mut node = GossipProtocol::new(\"n0\".into(), GossipMode::{mode:?}); node.fanout = {fanout};";
         /// Calls `announce`.
@@ -299,27 +262,15 @@ runner::protocol! {
         /// Counts how often each peer is selected.
         fn draws(times: u16) -> Vec<(Node, u32)> => "/* {times} times */ node.select_peers().await";
         /// Calls `gossip_round`.
-        fn round() -> Round<Message> => "node.gossip_round().await";
-        /// Like `round`, in a spawned task.
-        fn round_in_a_task() -> Round<Message> => "tokio::spawn(async move {{ node.gossip_round().await }}).await";
-        /// Like `round`, with the recipients, sorted.
-        fn addressed_round() -> Round<(Node, Message)> => "node.gossip_to_peers().await";
-        /// Time passes.
-        fn advance(millis: u64) => "tokio::time::advance(Duration::from_millis({millis})).await;";
-        /// Returns the `last_seen` of the other members, sorted.
-        fn last_seen() -> Vec<(Node, u64)> => "/* last_seen of */ node.members().await";
+        fn round() -> Round => "node.gossip_round().await";
         /// Changes the fan-out.
         fn set_fanout(fanout: u16) => "node.fanout = {fanout};";
         /// Delivers a `Push` of full records.
-        fn push_records(records: Vec<Record>) => "node.handle_data(GossipMessage::Push(/* {records:?}, last_seen 0 */)).await;";
+        fn push_records(records: Vec<Record>) => "node.handle_data(GossipMessage::Push(/* {records:?} */)).await;";
         /// Returns the full records of the other members, sorted.
         fn records() -> Vec<Record> => "/* all fields, without n0 */ node.members().await";
         /// Returns whether the reply to a `Pull` includes the node itself.
         fn pull_has_own() -> bool => "node.handle_data(GossipMessage::Pull).await /* does it include n0? */";
-        /// Compiles only if the futures of the membership methods are `Send`.
-        fn futures_are_send() => "// the futures of announce, handle_data, members, select_peers and check_convergence are Send";
-        /// Calls `detect_failures`.
-        fn detect(timeout: u64) => "node.detect_failures(Duration::from_millis({timeout})).await;";
         /// Makes two calls on two threads.
         fn race_members(first: MemberCall, second: MemberCall, schedule: Schedule) -> Raced<()> => "race(|| {first}, || {second});";
 
@@ -329,8 +280,6 @@ runner::protocol! {
         };
         /// Compares two nodes that received these records, in both directions.
         fn compare(one: Vec<Record>, other: Vec<Record>) -> Comparison => "/* a knows {one:?}, b knows {other:?} */ (a.check_convergence(&b).await, b.check_convergence(&a).await)";
-        /// Compares a node that has moved with one that has its old entry, and with itself.
-        fn compare_after_move() -> (Comparison, bool) => "/* b has the old address of a */ (a.check_convergence(&b).await, b.check_convergence(&a).await, a.check_convergence(&a).await)";
         /// Returns whether two nodes have converged after a `PushPull` and its reply.
         fn meet(one: Vec<Update>, other: Vec<Update>) -> bool => {
             format!("/* a has heard {one:?}, b {other:?} */ let answer = b.handle_data(PushPull(a.members().await)).await; a.handle_data(answer).await; a.check_convergence(&b).await")
@@ -344,19 +293,11 @@ runner::protocol! {
         fn spread(node: Node) -> Option<u64> => "// rounds until all have a heartbeat of n{node} that is new now";
         /// Returns the rounds until all nodes know each other.
         fn until_met() -> Option<u64> => "// rounds until all know all";
-        /// Runs rounds with failure detection, and counts the suspicions of running nodes.
-        fn watch(rounds: u16, timeout: u64) -> u64 => "// {rounds} rounds; each node also calls detect_failures({timeout} ms)";
-        /// A node stops.
-        fn stop(node: Node) => "// n{node} stops";
-        /// Returns the rounds until `node` is `Dead` for all running nodes.
-        fn until_dead(node: Node, timeout: u64) -> Option<u64> => "// rounds until n{node} is Dead for all; each node also calls detect_failures({timeout} ms)";
         /// Delivers a `Push` to a node of the cluster.
         fn tell(node: Node, updates: Vec<Update>) => "n{node}.handle_data(GossipMessage::Push(/* {updates:?} */)).await;";
-        /// A node of the cluster announces a new address.
-        fn relocate(node: Node, port: u16) => "n{node}.announce(\"127.0.0.1:{port}\".into()).await;";
         /// Runs rounds until all member tables agree. Returns a member on which they still differ
         /// after [`SETTLING_ROUNDS`].
-        fn settle() -> Option<Node> => "// rounds of gossip_to_peers until all tables agree; else a member on which they differ";
+        fn settle() -> Option<Node> => "// rounds until all tables agree; else a member on which they differ";
 
         /// Creates an `AggregateGossip`.
         fn value(node: Node, value: f64) => "let n{node} = AggregateGossip::new(\"n{node}\".into(), {value:?});";
@@ -366,9 +307,6 @@ runner::protocol! {
         };
         /// Two nodes exchange.
         fn exchange(node: Node, peer: Node) => "n{node}.exchange(&n{peer}).await;";
-        /// Returns whether an exchange of a node with itself finishes. Other steps panic on a
-        /// deadlock, so they cannot tell it from a panic of the submission.
-        fn exchange_with_itself(node: Node) -> bool => "timeout(Duration::from_secs(1_000_000), n{node}.exchange(&n{node})).await.is_ok()";
         /// Runs concurrent exchanges. Exchanges of a node with itself are skipped.
         fn together(exchanges: Vec<PausedExchange>) => {
             let made = exchanges.iter().filter(|exchange| exchange.node != exchange.peer);
@@ -379,8 +317,6 @@ runner::protocol! {
         fn shares(node: Node) -> Shares => "(*n{node}.estimate.read().await, *n{node}.weight.read().await, *n{node}.local_value.read().await)";
         /// Calls `cluster_average`.
         fn average(node: Node) -> f64 => "n{node}.cluster_average().await";
-        /// Calls `set_local_value`.
-        fn change(node: Node, value: f64) => "n{node}.set_local_value({value:?}).await;";
         /// Makes two calls on two threads.
         fn race_averages(first: AverageCall, second: AverageCall, schedule: Schedule) -> Raced<()> => "race(|| {first}, || {second});";
 
@@ -392,8 +328,6 @@ runner::protocol! {
         fn keys(replica: Replica) -> Vec<(Replica, Pairs)> => "c{replica}.node_states().await";
         /// Returns the version of each writer that a node knows, sorted.
         fn versions(replica: Replica) -> Vec<(Replica, u64)> => "/* versions of */ c{replica}.node_states().await";
-        /// Writes arbitrary text.
-        fn set_text(replica: Replica, key: String, value: String) => "c{replica}.set({key:?}.into(), {value:?}.into()).await;";
         /// Merges a state with these IDs, versions and keys.
         fn merge_nodes(replica: Replica, nodes: Vec<KeyState>) => "c{replica}.merge(/* {nodes:?} */).await;";
         /// Returns the ID, version and keys of each other node, sorted.
@@ -415,9 +349,7 @@ impl fmt::Display for MemberCall {
             Self::PushPull(updates) => write!(f, "node.handle_data(GossipMessage::PushPull(/* {updates:?} */))"),
             Self::Pull => write!(f, "node.handle_data(GossipMessage::Pull)"),
             Self::Round => write!(f, "node.gossip_round()"),
-            Self::AddressedRound => write!(f, "node.gossip_to_peers()"),
             Self::Announce(port) => write!(f, "node.announce(\"127.0.0.1:{port}\".into())"),
-            Self::Detect(timeout) => write!(f, "node.detect_failures(Duration::from_millis({timeout}))"),
         }
     }
 }
@@ -426,7 +358,6 @@ impl fmt::Display for AverageCall {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Exchange(node, peer) => write!(f, "n{node}.exchange(&n{peer})"),
-            Self::Change(node, value) => write!(f, "n{node}.set_local_value({value:?})"),
         }
     }
 }

@@ -104,10 +104,6 @@ impl Averages {
         self.get_or_create(node).cluster_average().await
     }
 
-    pub(super) async fn change(&mut self, node: Node, value: f64) {
-        set_local_value(&self.get_or_create(node), value).await;
-    }
-
     /// Makes two calls on two threads, which `schedule` interleaves.
     pub(super) fn race(
         &mut self,
@@ -116,36 +112,20 @@ impl Averages {
         second: AverageCall,
         schedule: Schedule,
     ) -> Raced<()> {
-        self.create_nodes_for(first);
-        self.create_nodes_for(second);
+        // The threads share the nodes, and so cannot create any.
+        for AverageCall::Exchange(node, peer) in [first, second] {
+            self.get_or_create(node);
+            self.get_or_create(peer);
+        }
 
         let averages = &*self;
         runtime.race(schedule, || averages.perform(first), || averages.perform(second))
-    }
-
-    /// Creates the missing nodes that `call` names, which a racing thread could not do.
-    fn create_nodes_for(&mut self, call: AverageCall) {
-        match call {
-            AverageCall::Exchange(node, peer) => {
-                self.get_or_create(node);
-                self.get_or_create(peer);
-            }
-            AverageCall::Change(node, _) => {
-                self.get_or_create(node);
-            }
-        }
     }
 
     /// Makes one call in a race. The nodes must exist.
     async fn perform(&self, call: AverageCall) {
         match call {
             AverageCall::Exchange(node, peer) => self.nodes[&node].exchange(&self.nodes[&peer]).await,
-            AverageCall::Change(node, value) => set_local_value(&self.nodes[&node], value).await,
         }
     }
-}
-
-/// Separate from `perform`, so that exchanges compile without this extension.
-async fn set_local_value(node: &AggregateGossip, value: f64) {
-    node.set_local_value(value).await;
 }

@@ -1,16 +1,13 @@
 //! A simulated cluster: messages arrive at once, and the answer comes back before the next one is
 //! sent.
 
-use super::conversions::{local_address, name, node_number, push_of_updates, to_gossip_mode, to_state};
+use super::conversions::{name, node_number, push_of_updates, to_gossip_mode, to_state};
 use ex22::{GossipMessage, GossipProtocol, MemberInfo, MemberState};
-use ex22_protocol::{
-    DEFAULT_FANOUT, INTERVAL, Mode, Node, SETTLING_ROUNDS, State, Update, detection_rounds, spreading_rounds,
-};
+use ex22_protocol::{DEFAULT_FANOUT, Mode, Node, SETTLING_ROUNDS, State, Update, spreading_rounds};
 use runner::collections::{VecMap, VecSet};
 use runner::network::Network;
 use runner::sorting::sort;
 use runner::trace;
-use std::time::Duration;
 
 /// Nodes and the network between them.
 pub(super) struct Cluster {
@@ -128,17 +125,13 @@ impl Cluster {
         &self.nodes[usize::from(number)]
     }
 
-    /// Returns the numbers of the nodes that have not stopped.
-    fn running(&self) -> Vec<Node> {
-        let numbers = 0..self.nodes.len() as Node;
-        numbers.filter(|node| self.network.is_up(*node)).collect()
-    }
-
-    /// Lets each running node gossip once, and then lets an interval pass.
+    /// Lets each node gossip once. `gossip_round` names no recipients, so its messages go to the
+    /// peers that `select_peers` returns.
     async fn round(&mut self) {
-        for sender in self.running() {
-            let messages = self.node(sender).gossip_to_peers().await;
-            for (peer, message) in messages {
+        for sender in 0..self.nodes.len() as Node {
+            let peers = self.node(sender).select_peers().await;
+            let messages = self.node(sender).gossip_round().await;
+            for (peer, message) in peers.into_iter().zip(messages) {
                 // A member that is no node of the cluster receives nothing.
                 let Some(index) = self.nodes.iter().position(|node| node.node_id == peer.id) else {
                     continue;
@@ -150,23 +143,14 @@ impl Cluster {
                 }
             }
         }
-        tokio::time::advance(Duration::from_millis(INTERVAL)).await;
     }
 
-    /// Delivers a message and returns the answer, unless the receiver has stopped.
+    /// Delivers a message and returns the answer.
     async fn transmit(&mut self, from: Node, to: Node, message: GossipMessage) -> Option<GossipMessage> {
         let message = self.network.transmit(from, to, message)?;
         let answer = self.nodes[usize::from(to)].handle_data(message).await;
         self.trace_state(to).await;
         Some(answer)
-    }
-
-    /// Calls `detect_failures` on each running node.
-    async fn detect(&mut self, timeout_ms: u64) {
-        for node in self.running() {
-            self.node(node).detect_failures(Duration::from_millis(timeout_ms)).await;
-            self.trace_state(node).await;
-        }
     }
 
     async fn trace_state(&self, node: Node) {
@@ -176,10 +160,10 @@ impl Cluster {
         }
     }
 
-    /// Returns whether each running node has an entry for `member` that `is_expected` accepts.
+    /// Returns whether each node has an entry for `member` that `is_expected` accepts.
     async fn all_list(&self, member: Node, is_expected: impl Fn(MemberInfo) -> bool) -> bool {
-        for observer in self.running() {
-            let entry = entry_for(self.node(observer), member).await;
+        for observer in &self.nodes {
+            let entry = entry_for(observer, member).await;
             if !entry.is_some_and(&is_expected) {
                 return false;
             }
@@ -187,10 +171,10 @@ impl Cluster {
         true
     }
 
-    /// Returns whether each running node has as many members as the cluster has nodes.
+    /// Returns whether each node has as many members as the cluster has nodes.
     async fn all_know_each_other(&self) -> bool {
-        for observer in self.running() {
-            if self.node(observer).members().await.len() != self.nodes.len() {
+        for observer in &self.nodes {
+            if observer.members().await.len() != self.nodes.len() {
                 return false;
             }
         }
@@ -198,7 +182,7 @@ impl Cluster {
     }
 
     /// Runs rounds until all nodes have a heartbeat of `node` above its present heartbeat. Returns
-    /// the number of rounds, or `None` if the bound of R10 is exceeded.
+    /// the number of rounds, or `None` if the bound of R8 is exceeded.
     pub(super) async fn spread(&mut self, node: Node) -> Option<u64> {
         let source = self.nodes.get(usize::from(node))?;
         let old_heartbeat = entry_for(source, node).await?.heartbeat;
@@ -213,7 +197,7 @@ impl Cluster {
     }
 
     /// Runs rounds until all nodes know each other. Returns the number of rounds, or `None` if the
-    /// bound of R10 is exceeded.
+    /// bound of R8 is exceeded.
     pub(super) async fn until_met(&mut self) -> Option<u64> {
         for round in 1..=spreading_rounds(self.nodes.len() as u64) {
             self.round().await;
@@ -224,45 +208,10 @@ impl Cluster {
         None
     }
 
-    /// Runs `rounds` rounds with failure detection. Returns the sum of the false suspicions after
-    /// each round.
-    pub(super) async fn watch(&mut self, rounds: u16, timeout_ms: u64) -> u64 {
-        let mut false_suspicions = 0;
-        for _ in 0..rounds {
-            self.round().await;
-            self.detect(timeout_ms).await;
-            false_suspicions += self.count_false_suspicions().await;
-        }
-        false_suspicions
-    }
-
-    /// Counts the entries in which a running node lists a running node as `Suspect` or `Dead`.
-    async fn count_false_suspicions(&self) -> u64 {
-        let running = self.running();
-
-        let mut count = 0;
-        for &observer in &running {
-            for member in self.node(observer).members().await {
-                let is_running = running.contains(&node_number(&member.id));
-                if is_running && member.state != MemberState::Alive {
-                    count += 1;
-                }
-            }
-        }
-        count
-    }
-
     /// Delivers a `Push` of `updates` to `node`, if the cluster has that node.
     pub(super) async fn tell(&self, node: Node, updates: Vec<Update>) {
         if let Some(node) = self.nodes.get(usize::from(node)) {
             node.handle_data(push_of_updates(updates)).await;
-        }
-    }
-
-    /// Lets `node` announce a new address, if the cluster has that node.
-    pub(super) async fn relocate(&self, node: Node, port: u16) {
-        if let Some(node) = self.nodes.get(usize::from(node)) {
-            node.announce(local_address(port)).await;
         }
     }
 
@@ -303,22 +252,5 @@ impl Cluster {
 
         let is_disputed = |member: &Node| !tables_agree_on(&tables, *member, old_heartbeats.get(member).copied());
         members.into_iter().find(is_disputed)
-    }
-
-    pub(super) fn stop(&mut self, node: Node) {
-        self.network.crash(node);
-    }
-
-    /// Runs rounds with failure detection until all running nodes list `node` as `Dead`. Returns
-    /// the number of rounds, or `None` if [`detection_rounds`] are not enough.
-    pub(super) async fn until_dead(&mut self, node: Node, timeout_ms: u64) -> Option<u64> {
-        for round in 1..=detection_rounds(self.nodes.len() as u64, timeout_ms) {
-            self.round().await;
-            self.detect(timeout_ms).await;
-            if self.all_list(node, |entry| entry.state == MemberState::Dead).await {
-                return Some(round);
-            }
-        }
-        None
     }
 }

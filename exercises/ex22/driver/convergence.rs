@@ -2,11 +2,10 @@
 
 use super::conversions::{local_address, push_of_records, push_of_updates, to_member_info};
 use super::wait;
-use ex22::{GossipMessage, GossipMode, GossipProtocol, MemberInfo, MemberState};
+use ex22::{GossipMessage, GossipMode, GossipProtocol, MemberInfo};
 use ex22_protocol::{Comparison, Difference, Node, Record, State, Update};
 use runner::aio::Runtime;
 use runner::trace;
-use std::time::Duration;
 
 fn new_pair() -> [GossipProtocol; 2] {
     ["a", "b"].map(|id| GossipProtocol::new(id.to_owned(), GossipMode::PushPull))
@@ -33,13 +32,9 @@ fn push_with_difference(last: Node, difference: Difference) -> GossipMessage {
     let changed = members.last_mut().expect("n1 is always a member");
 
     match difference {
-        Difference::Nothing | Difference::LastSeen => {}
+        Difference::Nothing => {}
+        Difference::LastSeen => changed.last_seen -= 100,
         Difference::Heartbeat => changed.heartbeat += 1,
-        Difference::State => changed.state = MemberState::Suspect,
-        Difference::Address => changed.address = "10.9.9.9:7000".to_owned(),
-        Difference::Metadata => {
-            changed.metadata.insert("role".to_owned(), "api".to_owned());
-        }
         Difference::Missing => {
             members.pop();
         }
@@ -58,9 +53,6 @@ pub(super) fn agree(runtime: &Runtime, more: u16, difference: Difference) -> Com
             .handle_data(push_with_difference(last, Difference::Nothing))
             .await;
 
-        if difference == Difference::LastSeen {
-            tokio::time::advance(Duration::from_secs(10)).await;
-        }
         node_b.handle_data(push_with_difference(last, difference)).await;
 
         compare_both_ways(&node_a, &node_b).await
@@ -97,17 +89,4 @@ pub(super) async fn compare(known_to_a: Vec<Record>, known_to_b: Vec<Record>) ->
     node_a.handle_data(push_of_records(known_to_a)).await;
     node_b.handle_data(push_of_records(known_to_b)).await;
     compare_both_ways(&node_a, &node_b).await
-}
-
-/// Compares `a`, which has moved, with `b`, which has the old address of `a`. The boolean is the
-/// result of comparing `a` with itself.
-pub(super) async fn compare_after_move() -> (Comparison, bool) {
-    let [node_a, node_b] = new_pair();
-    node_a.announce(local_address(1)).await;
-    node_b.handle_data(GossipMessage::Push(node_a.members().await)).await;
-    node_a.announce(local_address(2)).await;
-
-    let comparison = compare_both_ways(&node_a, &node_b).await;
-    let agrees_with_itself = node_a.check_convergence(&node_a).await;
-    (comparison, agrees_with_itself)
 }

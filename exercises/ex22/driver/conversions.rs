@@ -4,6 +4,7 @@ use ex22::{GossipMessage, GossipMode, MemberInfo, MemberState};
 use ex22_protocol::{Message, Mode, Node, Record, SELF, State, Update};
 use runner::sorting::sort;
 use std::collections::HashMap;
+use std::time::SystemTime;
 
 pub(super) fn name(node: Node) -> String {
     format!("n{node}")
@@ -30,7 +31,7 @@ pub(super) fn to_state(state: &MemberState) -> State {
     match state {
         MemberState::Alive => State::Alive,
         MemberState::Suspect => State::Suspect,
-        MemberState::Dead => State::Dead,
+        _ => State::Dead,
     }
 }
 
@@ -54,12 +55,10 @@ fn derived_metadata(heartbeat: u64) -> HashMap<String, String> {
     HashMap::from([("beat".to_owned(), heartbeat.to_string())])
 }
 
-/// Completes `update` with the derived address and metadata, and a meaningless `last_seen`.
+/// Completes `update` with the derived address and metadata, and a recent `last_seen`.
 pub(super) fn to_member_info(update: Update) -> MemberInfo {
-    /// A reading of the sender's clock, which is unrelated to the receiver's clock.
-    const SENDER_TIME_MS: u64 = 3_000_000_000_000;
-    /// The difference in `last_seen` between one node and the next.
-    const SKEW_MS: u64 = 77_777;
+    // The sender's clock may step back, so `last_seen` does not order updates.
+    let skew_ms = update.heartbeat % 5 * 20;
 
     MemberInfo {
         id: name(update.node),
@@ -67,7 +66,7 @@ pub(super) fn to_member_info(update: Update) -> MemberInfo {
         state: to_member_state(update.state),
         heartbeat: update.heartbeat,
         metadata: derived_metadata(update.heartbeat),
-        last_seen: SENDER_TIME_MS + SKEW_MS * u64::from(update.node),
+        last_seen: now_ms() - skew_ms,
     }
 }
 
@@ -123,7 +122,7 @@ pub(super) fn push_of_updates(updates: Vec<Update>) -> GossipMessage {
     GossipMessage::Push(to_member_infos(updates))
 }
 
-/// Returns a `Push` of these `records`, each with a `last_seen` of 0.
+/// Returns a `Push` of these `records`.
 pub(super) fn push_of_records(records: Vec<Record>) -> GossipMessage {
     let mut members = Vec::new();
     for record in records {
@@ -133,7 +132,7 @@ pub(super) fn push_of_records(records: Vec<Record>) -> GossipMessage {
             state: to_member_state(record.state),
             heartbeat: record.heartbeat,
             metadata: record.metadata.into_iter().collect(),
-            last_seen: 0,
+            last_seen: now_ms(),
         });
     }
     GossipMessage::Push(members)
@@ -151,4 +150,8 @@ pub(super) fn to_record(info: MemberInfo) -> Record {
         heartbeat: info.heartbeat,
         metadata,
     }
+}
+
+fn now_ms() -> u64 {
+    SystemTime::UNIX_EPOCH.elapsed().unwrap_or_default().as_millis() as u64
 }

@@ -1,7 +1,7 @@
 //! Steps on `ChitchatCluster`.
 
 use super::conversions::name;
-use ex22::{ChitchatCluster, NodeState};
+use ex22::{ChitchatCluster, ClusterState, NodeState};
 use ex22_protocol::{KeyCall, KeyState, Pairs, Replica};
 use runner::aio::Runtime;
 use runner::collections::VecMap;
@@ -27,6 +27,13 @@ fn writer_number(id: &str) -> Option<Replica> {
     id.strip_prefix('n')?.parse().ok()
 }
 
+/// Copies the state of `node`. In the course text, `ClusterState` is not `Clone`.
+async fn copy_state(node: &ChitchatCluster) -> ClusterState {
+    let mut copy = ClusterState::default();
+    copy.nodes.clone_from(&node.state.read().await.nodes);
+    copy
+}
+
 impl Keys {
     fn get_or_create(&mut self, replica: Replica) -> &ChitchatCluster {
         self.nodes
@@ -47,10 +54,8 @@ impl Keys {
     }
 
     pub(super) async fn set(&mut self, replica: Replica, key: u8, value: u8) {
-        self.set_text(replica, format!("k{key}"), format!("v{value}")).await;
-    }
-
-    pub(super) async fn set_text(&mut self, replica: Replica, key: String, value: String) {
+        let key = format!("k{key}");
+        let value = format!("v{value}");
         trace::local(format_args!("c{replica}"), format_args!("set {key}={value}"));
         self.get_or_create(replica).set(key, value).await;
         if trace::is_on() {
@@ -74,7 +79,7 @@ impl Keys {
 
     /// Merges a `ClusterState` that consists of `nodes` into `replica`.
     pub(super) async fn merge_nodes(&mut self, replica: Replica, nodes: Vec<KeyState>) {
-        let mut state = ex22::ClusterState::default();
+        let mut state = ClusterState::default();
         for node in nodes {
             let node_state = NodeState {
                 id: node.id.clone(),
@@ -123,7 +128,7 @@ impl Keys {
         match call {
             KeyCall::Set(replica, key, value) => self.nodes[&replica].set(format!("k{key}"), format!("v{value}")).await,
             KeyCall::Merge(replica, other) => {
-                let state = self.nodes[&other].state.read().await.clone();
+                let state = copy_state(&self.nodes[&other]).await;
                 self.nodes[&replica].merge(&state).await;
             }
         }
@@ -143,7 +148,7 @@ impl Keys {
     }
 
     pub(super) async fn merge(&mut self, replica: Replica, other: Replica) {
-        let state = self.get_or_create(other).state.read().await.clone();
+        let state = copy_state(self.get_or_create(other)).await;
         self.get_or_create(replica).merge(&state).await;
         trace::message(format_args!("c{other}"), format_args!("c{replica}"), "merge");
         if trace::is_on() {
@@ -158,7 +163,7 @@ impl Keys {
             return;
         }
 
-        let state = self.get_or_create(replica).state.read().await.clone();
+        let state = copy_state(self.get_or_create(replica)).await;
         let reader = ChitchatCluster::new("reader".to_owned());
         reader.merge(&state).await;
         self.nodes.insert(copy, reader);

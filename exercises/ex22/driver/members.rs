@@ -1,34 +1,15 @@
 //! Steps that change or read the member table of the single `GossipProtocol`.
 
 use super::conversions::{
-    local_address, name, node_number, other_members, own_entry, push_of_updates, to_gossip_mode, to_member_infos,
-    to_message, to_record, to_state,
+    local_address, name, other_members, own_entry, push_of_updates, to_gossip_mode, to_member_infos, to_message,
+    to_record, to_state,
 };
 use super::{Driver, single_node, wait};
-use ex22::{GossipMessage, GossipMode, GossipProtocol};
-use ex22_protocol::{Defaults, MemberCall, Message, Mode, Node, Own, Record, SELF, Update};
+use ex22::{GossipMessage, GossipProtocol};
+use ex22_protocol::{MemberCall, Message, Mode, Own, Record, SELF, Update};
 use runner::aio::Runtime;
 use runner::schedule::{Raced, Schedule};
 use runner::sorting::sort;
-use std::time::Duration;
-
-/// Creates a temporary node with this mode, and returns its settings.
-pub(super) fn new_node(driver: &Driver, mode: Mode) -> Defaults {
-    wait(&driver.runtime, async {
-        let node = GossipProtocol::new(name(SELF), to_gossip_mode(mode));
-        let stored_mode = match &node.mode {
-            GossipMode::Push => Mode::Push,
-            GossipMode::Pull => Mode::Pull,
-            GossipMode::PushPull => Mode::PushPull,
-        };
-        Defaults {
-            interval_ms: node.gossip_interval.as_millis() as u64,
-            fanout: node.fanout as u32,
-            mode: stored_mode,
-            members: node.members().await.len() as u32,
-        }
-    })
-}
 
 /// Creates `n0` inside the runtime, so that `new` reads the runtime's clock.
 pub(super) fn create_node(runtime: &Runtime, mode: Mode, fanout: u16) -> GossipProtocol {
@@ -84,21 +65,6 @@ pub(super) fn own(driver: &mut Driver) -> Option<Own> {
     })
 }
 
-/// Returns each member other than `n0` with its `last_seen`, sorted by member.
-pub(super) fn last_seen(driver: &mut Driver) -> Vec<(Node, u64)> {
-    let (runtime, node) = single_node(driver);
-
-    let mut times = Vec::new();
-    for member in wait(runtime, node.members()) {
-        let number = node_number(&member.id);
-        if number != SELF {
-            times.push((number, member.last_seen));
-        }
-    }
-    sort(&mut times);
-    times
-}
-
 /// Returns the full records of the members other than `n0`, sorted.
 pub(super) fn records(driver: &mut Driver) -> Vec<Record> {
     let (runtime, node) = single_node(driver);
@@ -108,11 +74,6 @@ pub(super) fn records(driver: &mut Driver) -> Vec<Record> {
     records.retain(|record| record.id != name(SELF));
     sort(&mut records);
     records
-}
-
-pub(super) fn detect(driver: &mut Driver, timeout_ms: u64) {
-    let (runtime, node) = single_node(driver);
-    wait(runtime, node.detect_failures(Duration::from_millis(timeout_ms)));
 }
 
 /// Makes two calls on the single node from two threads, which `schedule` interleaves.
@@ -138,18 +99,6 @@ async fn perform(node: &GossipProtocol, call: MemberCall) {
         MemberCall::Round => {
             node.gossip_round().await;
         }
-        MemberCall::AddressedRound => gossip_to_peers(node).await,
         MemberCall::Announce(port) => node.announce(local_address(port)).await,
-        MemberCall::Detect(timeout_ms) => detect_failures(node, timeout_ms).await,
     }
-}
-
-/// Separate from `perform`, so that the other calls compile without this extension.
-async fn gossip_to_peers(node: &GossipProtocol) {
-    node.gossip_to_peers().await;
-}
-
-/// Separate from `perform`, so that the other calls compile without this extension.
-async fn detect_failures(node: &GossipProtocol, timeout_ms: u64) {
-    node.detect_failures(Duration::from_millis(timeout_ms)).await;
 }

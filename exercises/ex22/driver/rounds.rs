@@ -3,9 +3,9 @@
 use super::conversions::{node_number, own_entry, to_message};
 use super::{Driver, single_node, wait};
 use ex22::{GossipMessage, MemberInfo};
-use ex22_protocol::{Message, Node, Round};
+use ex22_protocol::{Node, Round};
 use runner::collections::VecMap;
-use runner::sorting::{sort, sort_by_key};
+use runner::sorting::sort;
 
 /// Calls `select_peers`, and returns the numbers of the peers, sorted.
 pub(super) fn peers(driver: &mut Driver) -> Vec<Node> {
@@ -51,7 +51,7 @@ fn carries_new_heartbeat(message: &GossipMessage, old_heartbeat: Option<u64>) ->
 }
 
 /// Converts the `messages` of a round, before which `n0` had `old_heartbeat`.
-fn to_round(messages: &[GossipMessage], old_heartbeat: Option<u64>) -> Round<Message> {
+fn to_round(messages: &[GossipMessage], old_heartbeat: Option<u64>) -> Round {
     Round {
         messages: messages.iter().map(to_message).collect(),
         carries_new_heartbeat: messages
@@ -61,48 +61,10 @@ fn to_round(messages: &[GossipMessage], old_heartbeat: Option<u64>) -> Round<Mes
 }
 
 /// Calls `gossip_round`.
-pub(super) fn round(driver: &mut Driver) -> Round<Message> {
+pub(super) fn round(driver: &mut Driver) -> Round {
     let (runtime, node) = single_node(driver);
     let old_heartbeat = own_heartbeat(&wait(runtime, node.members()));
 
     let messages = wait(runtime, node.gossip_round());
     to_round(&messages, old_heartbeat)
-}
-
-/// Calls `gossip_round` in a spawned task, which compiles only if the future is `Send`.
-pub(super) fn round_in_a_task(driver: &mut Driver) -> Round<Message> {
-    let (runtime, node) = single_node(driver);
-    let old_heartbeat = own_heartbeat(&wait(runtime, node.members()));
-
-    // A task cannot borrow the node, so the task takes the node and returns it.
-    let node = driver.node.take().expect("`single_node` has created the node");
-    let task = async move {
-        let messages = node.gossip_round().await;
-        (node, messages)
-    };
-    let (node, messages) = wait(&driver.runtime, async {
-        runner::task::spawn(task).await.expect("a round ends")
-    });
-    driver.node = Some(node);
-
-    to_round(&messages, old_heartbeat)
-}
-
-/// Calls `gossip_to_peers`, and sorts the messages by recipient.
-pub(super) fn addressed_round(driver: &mut Driver) -> Round<(Node, Message)> {
-    let (runtime, node) = single_node(driver);
-    let old_heartbeat = own_heartbeat(&wait(runtime, node.members()));
-
-    let mut addressed = wait(runtime, node.gossip_to_peers());
-    sort_by_key(&mut addressed, |(peer, _)| node_number(&peer.id));
-
-    let mut round = Round {
-        messages: Vec::new(),
-        carries_new_heartbeat: true,
-    };
-    for (peer, message) in &addressed {
-        round.messages.push((node_number(&peer.id), to_message(message)));
-        round.carries_new_heartbeat &= carries_new_heartbeat(message, old_heartbeat);
-    }
-    round
 }

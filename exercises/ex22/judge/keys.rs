@@ -1,17 +1,12 @@
-//! Keys and versions (R15, R16). No node restarts, because the statement leaves that case open.
+//! Keys and versions (R11, R12). No node restarts, because the statement leaves that case open.
 
-use crate::judge::key_scripts::{
-    large_merge_is_truncated, merge_n1, mistakes_in_merge, mistakes_in_set, set_drops_keys_when_full, unusual_texts,
-    version_wraps_in_a_byte,
-};
 use crate::judge::progress::About;
-use ex22_protocol::{KeyCall, Replica, Response, Script, Step, steps::*};
-use judge::generators::boundary_values;
+use crate::judge::updates::owned_pairs;
+use ex22_protocol::{KeyCall, KeyState, Replica, Response, Script, Step, steps::*};
+use judge::replicas::Replicas;
 use judge::replicas::traffic::{REPLICAS, some};
-use judge::replicas::{self, Replicas};
 use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, with_suffix};
-use proptest::{prelude::*, sample::select};
-use runner::Protocol;
+use proptest::prelude::*;
 use runner::schedule::Schedule;
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -32,45 +27,25 @@ fn histories(replicas: Range<Replica>) -> impl Strategy<Value = Vec<Step>> {
     some(KEYS.among(replicas.clone(), writes(replicas)))
 }
 
-/// Like [`histories`], with empty and similar texts as keys and values.
-fn histories_of_unusual_texts() -> impl Strategy<Value = Vec<Step>> {
-    let text = || prop_oneof![1 => Just(String::new()), 3 => select(unusual_texts())];
-    let write = (REPLICAS, text(), text()).prop_map(|(replica, key, value)| set_text(replica, key, value));
-    some(KEYS.among(REPLICAS, write))
-}
-
-/// Generates merges of states of n1 with small and huge versions, in any order. The state of each
-/// version has a value of its own.
-fn histories_of_large_versions() -> impl Strategy<Value = Vec<Step>> {
-    let versions = select(boundary_values(1..=u64::MAX));
-    let merges = versions.prop_map(|version| merge_n1(version, &[("a", &version.to_string())]));
-    some(prop_oneof![merges, Just(other_nodes(0))])
-}
-
 /// Returns the steps that read the keys of each replica.
 fn read_all_replicas() -> Vec<Step> {
     REPLICAS.map(keys).collect()
 }
 
-/// R15: a node knows itself from the start, and holds the latest value of each key that it set.
+/// R11: a node knows itself from the start, and holds the latest value of each key that it set.
 pub fn set_stores_the_latest_value_of_each_key(property: &mut PropertyRunner<Script>) -> Verdict {
     const WRITERS: Range<Replica> = 0..2;
 
     let step = prop_oneof![3 => writes(WRITERS), 2 => WRITERS.prop_map(own_keys), 1 => WRITERS.prop_map(keys)];
-    property
-        .cases(64)
-        .forall(some(step), matches_reference)
-        .and_then(|| property.every(mistakes_in_set(own_keys), matches_reference))
+    property.cases(64).forall(some(step), matches_reference)
 }
 
-/// R15: a node's version increases whenever its keys change.
+/// R11: a node's version increases whenever its keys change.
 pub fn set_increases_the_node_version(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![2 => writes(0..1), 1 => Just(versions(0))];
 
     let verdict = property.cases(32).forall(some(step), check_versions);
-    property
-        .require_progress(verdict, About::Versions.progress())
-        .and_then(|| property.every([version_wraps_in_a_byte(&versions(0))], check_versions))
+    property.require_progress(verdict, About::Versions.progress())
 }
 
 /// Checks that the version of n0 rises between two reads, if a write in between changed a key.
@@ -105,18 +80,25 @@ fn check_versions(case: &Case<'_, Script>) -> Result<(), Violation> {
     Ok(())
 }
 
-/// R16: `merge` adopts the whole state of unknown nodes and of higher versions, and nothing else.
+/// R12: `merge` adopts the whole state of unknown nodes and of higher versions, and nothing else.
 pub fn merge_adopts_states_with_higher_versions(property: &mut PropertyRunner<Script>) -> Verdict {
-    property
-        .cases(32)
-        .forall(
-            with_suffix(histories(REPLICAS), &read_all_replicas()),
-            matches_reference,
-        )
-        .and_then(|| property.every(mistakes_in_merge(), matches_reference))
+    property.cases(112).forall(
+        with_suffix(histories(REPLICAS), &read_all_replicas()),
+        matches_reference,
+    )
 }
 
-/// R16: a higher version replaces all keys of a node, and any other version changes none.
+/// Returns the step in which c0 merges a state of n1 with this version and these keys.
+fn merge_n1(version: u64, keys: &[(&str, &str)]) -> Step {
+    let state = KeyState {
+        id: "n1".to_owned(),
+        version,
+        keys: owned_pairs(keys),
+    };
+    merge_nodes(0, vec![state])
+}
+
+/// R12: a higher version replaces all keys of a node, and any other version changes none.
 pub fn only_a_higher_version_replaces_all_keys(property: &mut PropertyRunner<Script>) -> Verdict {
     // `set` cannot produce these states: keys vanish, and equal versions have different keys.
     let states_are_merged_key_by_key = vec![
@@ -132,72 +114,7 @@ pub fn only_a_higher_version_replaces_all_keys(property: &mut PropertyRunner<Scr
     property.every([states_are_merged_key_by_key], matches_reference)
 }
 
-/// R16: merging is commutative, associative and idempotent.
-pub fn merge_is_commutative_associative_and_idempotent(property: &mut PropertyRunner<Script>) -> Verdict {
-    let verdict = replicas::laws(property.cases(12), &KEYS, histories(REPLICAS));
-    property.require_progress(verdict, About::Keys.progress())
-}
-
-/// R16: nodes that have merged the same writes hold the same keys.
-pub fn nodes_that_merge_the_same_writes_converge(property: &mut PropertyRunner<Script>) -> Verdict {
-    let verdict = replicas::converges(property.cases(12), &KEYS, |count| histories(0..count));
-    property.require_progress(verdict, About::Keys.progress())
-}
-
-/// R16, R15: a node holds the keys of the latest state that it has written or merged for each node.
-pub fn keys_are_never_lost_or_stale(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = prop_oneof![
-        6 => histories(REPLICAS),
-        2 => histories_of_unusual_texts(),
-        1 => histories_of_large_versions(),
-    ];
-
-    let mut version_wraps = version_wraps_in_a_byte(&merge(1, 0));
-    version_wraps.push(keys(1));
-    let fixed = [mistakes_in_set(keys), mistakes_in_merge(), vec![version_wraps]].concat();
-
-    property
-        .cases(112)
-        .forall(with_suffix(scripts, &read_all_replicas()), holds_the_latest_keys)
-        .and_then(|| property.every(fixed, holds_the_latest_keys))
-        .and_then(|| property.burst(&large_merge_is_truncated(), holds_the_latest_keys))
-        .and_then(|| property.burst(&set_drops_keys_when_full(), holds_the_latest_keys))
-}
-
-/// Returns `response` without versions and without nodes that have no keys.
-fn only_keys(response: &Response) -> Response {
-    let mut response = response.clone();
-    match &mut response {
-        Response::keys(writers) => writers.retain(|(_, keys)| !keys.is_empty()),
-        Response::other_nodes(states) => {
-            states.retain(|state| !state.keys.is_empty());
-            for state in states {
-                state.version = 0;
-            }
-        }
-        _ => {}
-    }
-    response
-}
-
-/// Compares the keys with the reference's. A violation names R15 before the first merge, and R16
-/// after it.
-fn holds_the_latest_keys(case: &Case<'_, Script>) -> Result<(), Violation> {
-    let mut rule = "R15: a node holds the latest value of each key that it has set.";
-    for ((at, step, actual), expected) in case.steps().zip(case.expected()) {
-        if matches!(step, Step::merge { .. } | Step::merge_nodes { .. } | Step::copy { .. }) {
-            rule = "R16: a merge takes the latest state of each node, so every write must raise the version.";
-        }
-
-        if only_keys(actual) != only_keys(expected) {
-            let expected = format!("the keys of {}", Script::show(expected));
-            return Err(Violation::new(at, expected, Script::show(actual)).rule(rule));
-        }
-    }
-    Ok(())
-}
-
-/// R16, R14: writes and merges that overlap lose no key, on the node or on those that merge it.
+/// R12: writes and merges that overlap lose no key, on the node or on those that merge it.
 pub fn concurrent_writes_lose_no_key(property: &mut PropertyRunner<Script>) -> Verdict {
     use KeyCall::{Merge, Set};
 

@@ -1,4 +1,4 @@
-//! Peer selection (R6).
+//! Peer selection (R5).
 
 use crate::judge::PORT;
 use crate::judge::member_model::Model;
@@ -11,7 +11,7 @@ use std::collections::{BTreeMap, BTreeSet};
 /// The probability that a uniform selection fails the comparison of one count.
 const FALSE_ALARM_PROBABILITY: f64 = 1e-12;
 
-/// R6: `select_peers` returns `fanout` distinct other `Alive` members, or all if there are fewer.
+/// R5: `select_peers` returns `fanout` distinct other `Alive` members, or all if there are fewer.
 pub fn select_peers_returns_other_alive_members(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![2 => updates_without_ties().prop_map(receive), 3 => Just(peers())];
     let scripts = (0..6_u16, any::<bool>(), vec(step, 1..10)).prop_map(|(fanout, is_announced, steps)| {
@@ -57,7 +57,7 @@ fn check_peers(case: &Case<'_, Script>) -> Result<(), Violation> {
     Ok(())
 }
 
-/// R6: each `Alive` member is selected with the same probability.
+/// R5: each `Alive` member is selected with the same probability.
 pub fn peers_are_drawn_at_random(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (4..9_u16, 1..4_u16).prop_map(|(member_count, fanout)| {
         vec![

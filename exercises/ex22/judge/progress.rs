@@ -1,20 +1,15 @@
 //! Guards against vacuous passes by nodes that report no members or keys.
 
-use ex22_protocol::{Mode, Response, Script, Step, steps::*};
+use ex22_protocol::{Response, Script, Step, steps::*};
 use judge::Progress;
 
 use crate::judge::PORT;
-use crate::judge::updates::alive;
 
 /// The kind of progress without which a property holds vacuously.
 #[derive(Clone, Copy)]
 pub enum About {
     /// The node itself, once it is announced.
     Oneself,
-    /// Another member.
-    Others,
-    /// The members of a cluster.
-    Cluster,
     /// The version of a node that has written.
     Versions,
     /// The keys of any node.
@@ -36,15 +31,6 @@ impl About {
                 vec![announce(PORT), own()],
                 "the announced node is not among its own members",
             ),
-            Self::Others => (
-                vec![receive(vec![alive(1, 1)]), last_seen()],
-                "n1 has not become a member",
-            ),
-            // A suspicion after 1 ms also shows that the nodes know each other.
-            Self::Cluster => (
-                vec![cluster(2, Mode::PushPull, 3), until_met(), watch(2, 1)],
-                "the two nodes do not know each other",
-            ),
             Self::Versions => (vec![set(0, 1, 1), versions(0)], "the node has no version"),
             Self::Keys => (
                 vec![set(0, 1, 1), merge(1, 0), keys(0), keys(1)],
@@ -54,13 +40,10 @@ impl About {
     }
 }
 
-/// Returns whether `response` shows a member, a key, a version or the effect of rounds.
+/// Returns whether `response` shows a member, a key or a version.
 fn shows_progress(response: &Response) -> bool {
     match response {
         Response::own(own) => own.is_some(),
-        Response::last_seen(times) => !times.is_empty(),
-        Response::until_met(rounds) => rounds.is_some(),
-        Response::watch(alarms) => *alarms > 0,
         Response::versions(versions) => !versions.is_empty(),
         Response::keys(keys) => !keys.is_empty(),
         _ => false,

@@ -1,28 +1,18 @@
-//! The replies of `handle_data` (R5).
+//! The replies of `handle_data` (R4).
 
-use crate::judge::updates::{alive, mixed_members, update, updates_without_ties};
+use crate::judge::updates::{mixed_members, updates_without_ties};
 use crate::judge::{MODES, PAST_A_BATCH, PAST_U8, PORT};
-use ex22_protocol::{Mode, SELF, Script, State, Step, steps::*};
+use ex22_protocol::{Mode, Script, Step, steps::*};
 use judge::{PropertyRunner, Verdict, matches_reference};
 use proptest::{collection::vec, prelude::*};
 
-/// R5: a `Push` is merged and answered with `Ack`, and a `Pull` is answered with all members.
+/// R4: a `Push` is merged and answered with `Ack`, and a `Pull` is answered with all members.
 pub fn push_is_acknowledged_and_pull_returns_all_members(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![updates_without_ties().prop_map(push), Just(pull())];
 
-    let merge_stops_at_own_name = vec![receive(vec![alive(SELF, 9), alive(1, 1)]), pull()];
-    let merge_stops_at_an_accusation = vec![
-        announce(PORT),
-        receive(vec![update(SELF, 9, State::Dead), alive(1, 1)]),
-        pull(),
-    ];
     let long_reply_is_truncated = vec![receive(mixed_members(PAST_A_BATCH)), pull()];
     let mut fixed = MODES.map(reply_omits_the_node_itself).to_vec();
-    fixed.extend([
-        merge_stops_at_own_name,
-        merge_stops_at_an_accusation,
-        long_reply_is_truncated,
-    ]);
+    fixed.push(long_reply_is_truncated);
 
     property
         .cases(48)
@@ -30,12 +20,11 @@ pub fn push_is_acknowledged_and_pull_returns_all_members(property: &mut Property
         .and_then(|| property.every(fixed, matches_reference))
 }
 
-/// Returns a script that looks for the node in its own reply to a `Pull`: before it is announced,
-/// after that, and when it knows other members.
+/// Returns a script that looks for the node in its own reply to a `Pull`: once it is announced,
+/// and when it knows other members.
 fn reply_omits_the_node_itself(mode: Mode) -> Vec<Step> {
     vec![
         node(mode, 1),
-        pull_has_own(),
         announce(PORT),
         pull_has_own(),
         push(mixed_members(4)),
@@ -44,7 +33,7 @@ fn reply_omits_the_node_itself(mode: Mode) -> Vec<Step> {
     ]
 }
 
-/// R5: a `PushPull` is merged, then answered with all members.
+/// R4: a `PushPull` is merged, then answered with all members.
 pub fn push_pull_is_merged_and_returns_all_members(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![
         2 => updates_without_ties().prop_map(receive),

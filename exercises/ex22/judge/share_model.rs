@@ -1,6 +1,6 @@
 //! The model of the nodes that compute an average, and the generators of their steps.
 
-use ex22_protocol::{AverageCall, Node, Shares, Step, steps::*};
+use ex22_protocol::{Node, Shares, Step, steps::*};
 use proptest::{collection::vec, prelude::*};
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -34,26 +34,13 @@ impl Model {
         if weight > 0.0 { estimate / weight } else { 0.0 }
     }
 
-    /// Applies `step`. Racing calls are applied in one order, and concurrent exchanges not at all,
-    /// so only the totals are exact after those steps.
+    /// Applies `step`. Concurrent exchanges are left out, so only the totals are exact after them.
     pub fn apply(&mut self, step: &Step) {
         match *step {
             Step::value { node, value } => self.create(node, value, 1.0),
             Step::weighted { node, value, weight } => self.create(node, value, weight),
-            Step::change { node, value } => self.change(node, value),
             Step::exchange { node, peer } => self.exchange(node, peer),
-            Step::race_averages { first, second, .. } => {
-                self.apply_call(first);
-                self.apply_call(second);
-            }
             _ => {}
-        }
-    }
-
-    fn apply_call(&mut self, call: AverageCall) {
-        match call {
-            AverageCall::Exchange(node, peer) => self.exchange(node, peer),
-            AverageCall::Change(node, value) => self.change(node, value),
         }
     }
 
@@ -74,15 +61,7 @@ impl Model {
         );
     }
 
-    /// Sets the local value of `node`, and adds the difference to its estimate (R13).
-    fn change(&mut self, node: Node, value: f64) {
-        let mut shares = self.shares(node);
-        shares.estimate += value - shares.local_value;
-        shares.local_value = value;
-        self.store(node, shares);
-    }
-
-    /// Gives both nodes the mean of their estimates and the mean of their weights (R11).
+    /// Gives both nodes the mean of their estimates and the mean of their weights (R9).
     fn exchange(&mut self, node: Node, peer: Node) {
         let node_shares = self.shares(node);
         let peer_shares = self.shares(peer);
@@ -128,11 +107,6 @@ pub fn exchanges() -> impl Strategy<Value = Step> {
     distinct_nodes().prop_map(|(node, peer)| exchange(node, peer))
 }
 
-/// Generates a call of `set_local_value`.
-pub fn changes() -> impl Strategy<Value = Step> {
-    (NODES, any_value()).prop_map(|(node, value)| change(node, value))
-}
-
 /// Generates three nodes with various values and weights, and then up to nine of these steps.
 pub fn among_weighted_nodes(step: impl Strategy<Value = Step>) -> impl Strategy<Value = Vec<Step>> {
     let any_weight = (0..5_u16).prop_map(f64::from);
@@ -146,4 +120,15 @@ pub fn among_weighted_nodes(step: impl Strategy<Value = Step>) -> impl Strategy<
         script.extend(steps);
         script
     })
+}
+
+/// Generates three new nodes with various values, and then up to nine of these steps.
+pub fn among_new_nodes(step: impl Strategy<Value = Step>) -> impl Strategy<Value = Vec<Step>> {
+    (vec(any_value(), NODES.len()), vec(step, 1..10))
+        .prop_map(|(values, steps)| [create_nodes(&values), steps].concat())
+}
+
+/// Returns steps that create n0, n1 and so on with these values.
+pub fn create_nodes(values: &[f64]) -> Vec<Step> {
+    (0..).zip(values).map(|(node, &initial)| value(node, initial)).collect()
 }

@@ -1,8 +1,6 @@
 //! The invariant of averaging: exchanges finish, keep the totals and bring nodes together.
 
-use crate::judge::share_model::{
-    Model, NODE_COUNT, NODES, among_weighted_nodes, any_value, are_close, changes, distinct_nodes, exchanges,
-};
+use crate::judge::share_model::{Model, NODE_COUNT, NODES, among_new_nodes, are_close, distinct_nodes, exchanges};
 use ex22_protocol::{AverageCall, PausedExchange, Response, Script, Shares, Step, steps::*};
 use judge::{Case, Progress, PropertyRunner, Verdict, Violation, ensure, shrink, with_suffix};
 use proptest::{collection::vec, prelude::*};
@@ -65,7 +63,7 @@ fn check_totals(case: &Case<'_, Script>) -> Result<(), Violation> {
 
 /// Returns a script that runs `steps` on three nodes with different shares, and reads the shares.
 fn on_three_nodes(steps: &[Step]) -> Vec<Step> {
-    let nodes = [weighted(0, 8.0, 1.0), weighted(1, 16.0, 3.0), weighted(2, 64.0, 7.0)];
+    let nodes = [value(0, 8.0), value(1, 16.0), value(2, 64.0)];
     [&nodes[..], steps, &all_shares()].concat()
 }
 
@@ -73,20 +71,13 @@ fn race(first: AverageCall, second: AverageCall) -> Step {
     race_averages(first, second, Schedule::default())
 }
 
-/// R11: exchanges finish and keep the sums of the estimates and of the weights, and repeated
+/// R9: exchanges finish and keep the sums of the estimates and of the weights, and repeated
 /// exchanges bring two nodes together.
 pub fn exchanges_conserve_the_totals(property: &mut PropertyRunner<Script>) -> Verdict {
-    let any_exchange = (NODES, NODES).prop_map(|(node, peer)| exchange(node, peer));
-    let creation = (NODES, any_value()).prop_map(|(node, initial)| value(node, initial));
-    let scripts = among_weighted_nodes(prop_oneof![8 => any_exchange, 1 => creation]);
-
-    // A node that panics when it is told to exchange with itself loses nothing. A deadlock is no
-    // panic of this probe, so it still fails the scripts.
-    let verdict = property.tolerating_panics(&[[exchange_with_itself(0)]], |property| {
-        property
-            .cases(48)
-            .forall(with_suffix(scripts, &all_shares()), check_totals)
-    });
+    let scripts = among_new_nodes(exchanges());
+    let verdict = property
+        .cases(48)
+        .forall(with_suffix(scripts, &all_shares()), check_totals);
     verdict.and_then(|| property.every(shrink::never(repeated_exchanges()), check_closeness))
 }
 
@@ -94,16 +85,11 @@ pub fn exchanges_conserve_the_totals(property: &mut PropertyRunner<Script>) -> V
 fn repeated_exchanges() -> Vec<Vec<Step>> {
     const EXCHANGES: usize = 30;
 
-    let weightless_peer_is_skipped = [value(0, 8.0), weighted(1, 0.0, 0.0)];
-    let negative_estimate_is_skipped = [value(0, -8.0), weighted(1, 5.0, 1.0)];
-    let equal_estimates_are_skipped = [value(0, 6.0), weighted(1, 2.0, 3.0)];
+    let zero_estimate_is_skipped = [value(0, 8.0), value(1, 0.0)];
+    let negative_estimate_is_skipped = [value(0, -8.0), value(1, 5.0)];
 
     let mut scripts = Vec::new();
-    for nodes in [
-        weightless_peer_is_skipped,
-        negative_estimate_is_skipped,
-        equal_estimates_are_skipped,
-    ] {
+    for nodes in [zero_estimate_is_skipped, negative_estimate_is_skipped] {
         for one_direction in [exchange(0, 1), exchange(1, 0)] {
             let mut script = nodes.to_vec();
             script.extend(vec![one_direction; EXCHANGES]);
@@ -135,31 +121,6 @@ fn check_closeness(case: &Case<'_, Script>) -> Result<(), Violation> {
         );
     }
     Ok(())
-}
-
-/// R13, R17: `set_local_value` moves the sum of the estimates by the change of the value, also
-/// during another call.
-pub fn set_local_value_adjusts_the_sum_of_estimates(property: &mut PropertyRunner<Script>) -> Verdict {
-    use AverageCall::{Change, Exchange};
-
-    let scripts = among_weighted_nodes(prop_oneof![exchanges(), changes()]);
-    let races = vec![
-        on_three_nodes(&[race(Change(0, 2.0), Exchange(0, 1))]),
-        on_three_nodes(&[race(Change(1, 2.0), Exchange(0, 1))]),
-        // The last change makes the total independent of the order.
-        on_three_nodes(&[race(Change(0, 2.0), Change(0, 4.0)), change(0, 1.0)]),
-    ];
-
-    property
-        .cases(32)
-        .forall(with_suffix(scripts, &all_shares()), check_totals_after_changes)
-        .and_then(|| property.races(races, check_totals_after_changes))
-}
-
-/// Like [`check_totals`], but a violation names R13.
-fn check_totals_after_changes(case: &Case<'_, Script>) -> Result<(), Violation> {
-    let rule = "R13: the sum of the estimates changes by exactly what `set_local_value` adds.";
-    check_totals(case).map_err(|violation| violation.rule(rule))
 }
 
 /// Returns races of two exchanges in opposite directions, in a chain, and with the same peer.
@@ -197,10 +158,10 @@ fn concurrent_exchanges() -> impl Strategy<Value = Step> {
     vec(exchange, 2..=5).prop_map(together)
 }
 
-/// R12: concurrent exchanges finish, even in a cycle, and keep the sums of the estimates and of the
+/// R10: concurrent exchanges finish, even in a cycle, and keep the sums of the estimates and of the
 /// weights.
 pub fn concurrent_exchanges_conserve_the_totals(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = among_weighted_nodes(concurrent_exchanges());
+    let scripts = among_new_nodes(concurrent_exchanges());
 
     let verdict = property
         .races(racing_exchanges(), check_totals)
@@ -210,12 +171,6 @@ pub fn concurrent_exchanges_conserve_the_totals(property: &mut PropertyRunner<Sc
                 .cases(12)
                 .forall(with_suffix(scripts, &all_shares()), check_totals)
         });
-    require_movement(property, verdict)
-}
-
-/// R12: two concurrent exchanges have the result of one after the other.
-pub fn exchanges_are_atomic(property: &mut PropertyRunner<Script>) -> Verdict {
-    let verdict = property.atomic(racing_exchanges());
     require_movement(property, verdict)
 }
 

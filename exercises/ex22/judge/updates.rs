@@ -2,7 +2,6 @@
 
 use ex22_protocol::State::{self, Alive, Dead, Suspect};
 use ex22_protocol::{Node, Pairs, Record, Update};
-use judge::generators::related_names;
 use proptest::{collection::vec, prelude::*, sample::select};
 use std::ops::Range;
 
@@ -43,19 +42,6 @@ pub fn record(id: &str, heartbeat: u64, state: State, address: &str, metadata: &
         heartbeat,
         metadata: owned_pairs(metadata),
     }
-}
-
-/// Returns names that an inexact comparison confuses with `n0`, the node under test.
-pub fn names_similar_to_own() -> Vec<String> {
-    let mut names = related_names("n0");
-    names.retain(|name| name != "n0");
-    names
-}
-
-/// Returns an `Alive` member for each of `names`. All have the address that `n0` announces first.
-pub fn members_at_own_address(names: &[String], heartbeat: u64, metadata: &[(&str, &str)]) -> Vec<Record> {
-    let member = |name: &String| record(name, heartbeat, Alive, "127.0.0.1:7000", metadata);
-    names.iter().map(member).collect()
 }
 
 /// Generates an update with one of these nodes, one of these heartbeats, and any state.

@@ -62,14 +62,6 @@ impl AggregateGossip {
         if *weight > 0.0 { *estimate / *weight } else { 0.0 }
     }
 
-    /// Changes this node's input. Only the difference is added to the estimate, because the old
-    /// value may already have spread to other nodes.
-    pub async fn set_local_value(&self, value: f64) {
-        let mut local = self.local_value.write().await;
-        *self.estimate.write().await += value - *local;
-        *local = value;
-    }
-
     async fn shares(&self) -> Shares<'_> {
         Shares {
             estimate: self.estimate.write().await,

@@ -71,11 +71,8 @@ impl ChitchatCluster {
     pub async fn merge(&self, other_state: &ClusterState) {
         let mut state = self.state.write().await;
         for (id, heard) in &other_state.nodes {
-            match state.nodes.get_mut(id) {
+            match state.nodes.get(id) {
                 Some(known) if known.version >= heard.version => {}
-                // The peer has our state from before a restart. Jump past its version so that our
-                // current state replaces it.
-                Some(own) if *id == self.node_id => own.version = heard.version + 1,
                 _ => {
                     state.nodes.insert(id.clone(), heard.clone());
                 }

@@ -5,9 +5,8 @@ use crate::message::{GossipMessage, GossipMode};
 use rand::seq::SliceRandom;
 use std::collections::HashMap;
 use std::sync::Arc;
-use std::time::Duration;
+use std::time::{Duration, SystemTime};
 use tokio::sync::RwLock;
-use tokio::time::Instant;
 
 /// A node in the membership protocol. It does no I/O: the caller delivers its messages.
 #[derive(Debug)]
@@ -22,8 +21,6 @@ pub struct GossipProtocol {
     pub fanout: usize,
     /// The kind of message sent in each round.
     pub mode: GossipMode,
-    /// The zero point of this node's clock.
-    origin: Instant,
 }
 
 impl GossipProtocol {
@@ -35,14 +32,13 @@ impl GossipProtocol {
             gossip_interval: Duration::from_millis(1000),
             fanout: 3,
             mode,
-            origin: Instant::now(),
         }
     }
 
     /// Publishes this node's address. The heartbeat is incremented, not reset, so that peers accept
     /// the new record.
     pub async fn announce(&self, address: String) {
-        let last_seen = self.now();
+        let last_seen = now_ms();
         let mut members = self.members.write().await;
         let before = members.get(&self.node_id).map_or(0, |known| known.heartbeat);
         let info = MemberInfo {
@@ -79,10 +75,6 @@ impl GossipProtocol {
 
     /// Picks up to `fanout` live peers at random.
     pub async fn select_peers(&self) -> Vec<MemberInfo> {
-        self.draw_peers().await
-    }
-
-    async fn draw_peers(&self) -> Vec<MemberInfo> {
         let members = self.members.read().await;
         let others: Vec<&MemberInfo> = members
             .values()
@@ -92,73 +84,54 @@ impl GossipProtocol {
         drawn.map(|peer| MemberInfo::clone(peer)).collect()
     }
 
-    /// Runs a round: increments the heartbeat and returns the selected peers with a message for
-    /// each.
-    pub async fn gossip_to_peers(&self) -> Vec<(MemberInfo, GossipMessage)> {
+    /// Runs a round: increments the heartbeat and returns a message for each selected peer.
+    pub async fn gossip_round(&self) -> Vec<GossipMessage> {
         self.beat().await;
-        let peers = self.draw_peers().await;
+        let peers = self.select_peers().await;
         let known = self.members().await;
         let message = || match self.mode {
             GossipMode::Push => GossipMessage::Push(known.clone()),
             GossipMode::Pull => GossipMessage::Pull,
             GossipMode::PushPull => GossipMessage::PushPull(known.clone()),
         };
-        peers.into_iter().map(|peer| (peer, message())).collect()
+        peers.iter().map(|_| message()).collect()
     }
 
-    /// Like [`gossip_to_peers`](Self::gossip_to_peers), but returns only the messages.
-    pub async fn gossip_round(&self) -> Vec<GossipMessage> {
-        let round = self.gossip_to_peers().await;
-        round.into_iter().map(|(_, message)| message).collect()
-    }
-
-    /// Returns whether both nodes have the same member records, ignoring `last_seen`.
+    /// Returns whether both nodes have the same members, with the same heartbeats.
     pub async fn check_convergence(&self, other: &GossipProtocol) -> bool {
         // Clone so that our lock is released before we wait for the other node's lock.
         let ours = self.members.read().await.clone();
         let theirs = other.members.read().await;
-        let agree = |info: &MemberInfo| theirs.get(&info.id).is_some_and(|other| info.has_same_content(other));
+        let agree = |info: &MemberInfo| {
+            theirs
+                .get(&info.id)
+                .is_some_and(|other| info.heartbeat == other.heartbeat)
+        };
         ours.len() == theirs.len() && ours.values().all(agree)
     }
 
     /// Increments this node's heartbeat.
     async fn beat(&self) {
-        let now = self.now();
+        let now = now_ms();
         if let Some(own) = self.members.write().await.get_mut(&self.node_id) {
             own.heartbeat += 1;
             own.last_seen = now;
         }
     }
 
-    /// Merges in the records that are new or supersede the local ones.
+    /// Merges in the records that are new or have a higher heartbeat.
     async fn merge(&self, incoming: Vec<MemberInfo>) {
-        let now = self.now();
         let mut members = self.members.write().await;
-        for mut news in incoming {
-            let known = members.get_mut(&news.id);
-            match known {
-                Some(known) if !news.supersedes(known) => {}
-                // The record suspects this node or predates its restart. Refute it with a higher
-                // heartbeat.
-                Some(own) if own.id == self.node_id => own.heartbeat = news.heartbeat + 1,
-                Some(known) => {
-                    news.last_seen = if news.heartbeat > known.heartbeat {
-                        now
-                    } else {
-                        known.last_seen
-                    };
-                    *known = news;
-                }
-                None => {
-                    news.last_seen = now;
-                    members.insert(news.id.clone(), news);
-                }
+        for news in incoming {
+            let known = members.get(&news.id);
+            if known.is_none_or(|known| news.heartbeat > known.heartbeat) {
+                members.insert(news.id.clone(), news);
             }
         }
     }
+}
 
-    /// Returns the milliseconds since this node was created, from a monotonic clock.
-    pub(crate) fn now(&self) -> u64 {
-        self.origin.elapsed().as_millis() as u64
-    }
+/// Returns the milliseconds since the Unix epoch.
+fn now_ms() -> u64 {
+    SystemTime::UNIX_EPOCH.elapsed().unwrap_or_default().as_millis() as u64
 }

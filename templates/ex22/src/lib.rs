@@ -1,4 +1,4 @@
-//! EX22: gossip-based discovery: membership and heartbeats, failures, averages and keys.
+//! EX22: gossip-based discovery: membership and heartbeats, averages and keys.
 //!
 //! Replace each `todo!()`. Do not change the names and types of this interface. The requirements
 //! are in the statement. You may add private fields to `GossipProtocol`, `AggregateGossip` and
@@ -38,8 +38,7 @@ pub struct MemberInfo {
     pub heartbeat: u64,
     /// The data that it publishes about itself.
     pub metadata: HashMap<String, String>,
-    /// The time at which its heartbeat last increased, in milliseconds on the clock of the node
-    /// that holds this entry (R9).
+    /// The time of its last heartbeat, in milliseconds.
     pub last_seen: u64,
 }
 
@@ -91,7 +90,7 @@ impl GossipProtocol {
         todo!()
     }
 
-    /// Handles a message and returns the reply (R3, R4, R5).
+    /// Handles a message and returns the reply (R3, R4).
     pub async fn handle_data(&self, data: GossipMessage) -> GossipMessage {
         let _ = data;
         todo!()
@@ -102,28 +101,17 @@ impl GossipProtocol {
         todo!()
     }
 
-    /// Picks peers at random (R6).
+    /// Picks peers at random (R5).
     pub async fn select_peers(&self) -> Vec<MemberInfo> {
         todo!()
     }
 
-    /// Runs a round (R7).
+    /// Runs a round (R6).
     pub async fn gossip_round(&self) -> Vec<GossipMessage> {
         todo!()
     }
 
-    /// Runs a round and returns each message with its recipient (R7).
-    pub async fn gossip_to_peers(&self) -> Vec<(MemberInfo, GossipMessage)> {
-        todo!()
-    }
-
-    /// Marks members `Suspect` after `timeout` of silence, and `Dead` after twice that (R9).
-    pub async fn detect_failures(&self, timeout: Duration) {
-        let _ = timeout;
-        todo!()
-    }
-
-    /// Returns whether another node has the same view (R8).
+    /// Returns whether another node has the same view (R7).
     pub async fn check_convergence(&self, other: &GossipProtocol) -> bool {
         let _ = other;
         todo!()
@@ -149,20 +137,14 @@ impl AggregateGossip {
         todo!()
     }
 
-    /// Gives both nodes the mean of their shares (R11, R12).
+    /// Gives both nodes the mean of their shares (R9, R10).
     pub async fn exchange(&self, peer: &AggregateGossip) {
         let _ = peer;
         todo!()
     }
 
-    /// Returns this node's estimate of the cluster average (R13).
+    /// Returns this node's estimate of the cluster average (R9).
     pub async fn cluster_average(&self) -> f64 {
-        todo!()
-    }
-
-    /// Changes the value that this node contributes (R13).
-    pub async fn set_local_value(&self, value: f64) {
-        let _ = value;
         todo!()
     }
 }
@@ -194,7 +176,7 @@ pub struct NodeState {
 }
 
 impl ChitchatCluster {
-    /// Creates a node that knows itself (R15).
+    /// Creates a node that knows itself (R11).
     pub fn new(node_id: String) -> Self {
         let _ = node_id;
         todo!()
@@ -205,7 +187,7 @@ impl ChitchatCluster {
         todo!()
     }
 
-    /// Writes a key of this node (R15).
+    /// Writes a key of this node (R11).
     pub async fn set(&self, key: String, value: String) {
         let _ = (key, value);
         todo!()
@@ -216,7 +198,7 @@ impl ChitchatCluster {
         todo!()
     }
 
-    /// Adopts whatever is newer in the other state (R16).
+    /// Adopts whatever is newer in the other state (R12).
     pub async fn merge(&self, other_state: &ClusterState) {
         let _ = other_state;
         todo!()

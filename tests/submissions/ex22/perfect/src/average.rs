@@ -61,13 +61,4 @@ impl AggregateGossip {
         let (estimate, weight) = (self.estimate.read().await, self.weight.read().await);
         if *weight == 0.0 { 0.0 } else { *estimate / *weight }
     }
-
-    /// Une autre valeur.
-    pub async fn set_local_value(&self, value: f64) {
-        let mut local = self.local_value.write().await;
-        let difference = value - *local;
-        *local = value;
-        drop(local);
-        *self.estimate.write().await += difference;
-    }
 }

@@ -135,30 +135,6 @@ impl GossipProtocol {
         peers.iter().map(|_| self.message(&members)).collect()
     }
 
-    /// Un tour, avec les destinataires.
-    pub async fn gossip_to_peers(&self) -> Vec<(MemberInfo, GossipMessage)> {
-        let peers = self.select_peers().await;
-        self.beat().await;
-        let members = self.members().await;
-        let addressed = peers.into_iter().map(|peer| (peer, self.message(&members)));
-        addressed.collect()
-    }
-
-    /// Cherche les muets.
-    pub async fn detect_failures(&self, timeout: Duration) {
-        let now = u128::from(self.clock());
-        for (id, member) in self.members.write().await.iter_mut() {
-            let silence = now - u128::from(member.last_seen);
-            let state = match silence.checked_div(timeout.as_millis()) {
-                _ if *id == self.node_id => continue,
-                Some(0) => continue,
-                Some(1) => MemberState::Suspect,
-                _ => MemberState::Dead,
-            };
-            member.state = member.state.clone().worst(state);
-        }
-    }
-
     /// Compare deux vues, sans les heures.
     pub async fn check_convergence(&self, other: &GossipProtocol) -> bool {
         let timeless = |mut members: Vec<MemberInfo>| {
