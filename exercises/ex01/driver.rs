@@ -3,11 +3,11 @@
 mod races;
 
 use ex01::{ConsistentHashConfig, ConsistentHashRing, PhysicalNode, hash_key, hash_vnode};
-use ex01_protocol::{BothLookups, Config, Lookup, Node, NodeNumber, Rings, Slot, key, node, node_id};
+use ex01_protocol::{Config, Node, NodeNumber, Rings, Slot, key, node, node_id};
 use runner::collections::{VecMap, VecSet, to_btree_map};
 use runner::schedule::{Raced, Schedule};
 use runner::sorting::sort;
-use std::collections::{BTreeMap, HashMap, HashSet};
+use std::collections::{BTreeMap, HashMap};
 
 /// The number of points around which `owners_near_points` looks up positions.
 const PROBED_POINTS: usize = 16;
@@ -88,19 +88,6 @@ impl Rings for Driver {
         self.ring(slot).remove_node(&node_id(number));
     }
 
-    fn keys_claimed(&mut self, slot: Slot, number: NodeNumber) -> usize {
-        if !self.created.contains(&slot) {
-            return 0;
-        }
-        let claimed: HashSet<u64> = self.ring(slot).add_node(physical_node(number));
-        claimed.len()
-    }
-
-    fn keys_released(&mut self, slot: Slot, number: NodeNumber) -> usize {
-        let released: HashSet<u64> = self.ring(slot).remove_node(&node_id(number));
-        released.len()
-    }
-
     fn nodes(&mut self, slot: Slot) -> Vec<Node> {
         let mut nodes: Vec<Node> = self.ring(slot).nodes().into_iter().map(plain_node).collect();
         sort(&mut nodes);
@@ -162,10 +149,7 @@ impl Rings for Driver {
     }
 
     fn keys_per_node(&mut self, slot: Slot, keys: u16) -> BTreeMap<String, u64> {
-        self.count_sample(slot, first_keys(keys))
-    }
-
-    fn count_sample(&mut self, slot: Slot, keys: Vec<String>) -> BTreeMap<String, u64> {
+        let keys = first_keys(keys);
         let counts: HashMap<String, usize> = self.ring(slot).distribution_stats(&keys).keys_per_node;
 
         // The statement lets a submission list or omit the nodes without keys.
@@ -195,11 +179,8 @@ impl Rings for Driver {
         hash_key(&key)
     }
 
-    fn hash_vnodes(&mut self, id: String, first: usize, count: u16) -> Vec<u64> {
-        (first..)
-            .take(count.into())
-            .map(|index| hash_vnode(&id, index))
-            .collect()
+    fn hash_vnodes(&mut self, id: String, count: u16) -> Vec<u64> {
+        (0..usize::from(count)).map(|index| hash_vnode(&id, index)).collect()
     }
 
     fn race_lookups(
@@ -212,10 +193,6 @@ impl Rings for Driver {
         races::look_up_both(self.ring(slot), [&first_key, &second_key], schedule)
     }
 
-    fn race_join(&mut self, slot: Slot, number: NodeNumber, key: String, schedule: Schedule) -> Raced<Vec<String>> {
-        races::add_while_looking_up(self.ring(slot), physical_node(number), &key, schedule)
-    }
-
     fn owners_near_points(&mut self, slot: Slot) -> Vec<(u64, Option<String>)> {
         let mut owners = Vec::new();
         for point in self.points(slot).into_iter().take(PROBED_POINTS) {
@@ -224,27 +201,5 @@ impl Rings for Driver {
             }
         }
         owners
-    }
-
-    fn lookup_both(&mut self, slot: Slot, key: String) -> BothLookups {
-        let ring = self.ring(slot);
-
-        let by_key = ring.lookup(&key).map(|found| Lookup {
-            holders: plain_holders(&found.primary, &found.replicas),
-            ring_position: found.ring_position,
-        });
-        let by_hash = ring.lookup_hash(hash_key(&key)).map(|found| Lookup {
-            holders: plain_holders(&found.primary, &found.replicas),
-            ring_position: found.ring_position,
-        });
-        BothLookups { by_key, by_hash }
-    }
-
-    fn simulate_add_sample(&mut self, slot: Slot, number: NodeNumber, keys: Vec<String>) -> f64 {
-        self.ring(slot).simulate_add(&physical_node(number), &keys)
-    }
-
-    fn simulate_remove_sample(&mut self, slot: Slot, number: NodeNumber, keys: Vec<String>) -> f64 {
-        self.ring(slot).simulate_remove(&node_id(number), &keys)
     }
 }

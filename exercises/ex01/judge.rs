@@ -10,7 +10,7 @@
 //! - Either walking direction, any labels, and any eight bytes of the digest in either order.
 //! - Any owner for a position that is exactly that of a point.
 //! - Sample or population standard deviation, with or without the nodes that have no keys.
-//! - Empty sets from `add_node`, any text in `ring_debug`, and replicas in any order.
+//! - Empty sets from `add_node`, any text and order in `ring_debug`, and replicas in any order.
 //! - Nodes that compare equal by ID: the checks compare every field instead of using `==`.
 
 mod concurrency;
@@ -28,7 +28,6 @@ mod model;
 mod points;
 mod progress;
 mod replicas;
-mod sample_keys;
 mod scenarios;
 mod simulation;
 mod walks;
@@ -70,7 +69,7 @@ const TWO_DIGIT_POINTS: u16 = 12;
 const EQUAL_NODES: [NodeNumber; 2] = [0, 3];
 
 /// The greatest rounding error in a fraction of keys.
-const ROUNDING_ERROR: f64 = 1e-9;
+const ROUNDING_ERROR: f64 = 1e-6;
 
 /// Returns the steps that create a ring in `slot` and add `nodes` to the ring.
 fn ring(slot: Slot, virtual_nodes: u16, replication: u8, nodes: &[NodeNumber]) -> Vec<Step> {

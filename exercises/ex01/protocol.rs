@@ -26,24 +26,6 @@ pub struct Node {
     pub weight: u32,
 }
 
-/// A `LookupResult`, as plain data.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-pub struct Lookup {
-    /// The primary, then the sorted replicas.
-    pub holders: Vec<Node>,
-    /// The place on the ring, from 0.0 to 1.0.
-    pub ring_position: f64,
-}
-
-/// The results of both ways to look up one key.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-pub struct BothLookups {
-    /// The result of `lookup(key)`.
-    pub by_key: Option<Lookup>,
-    /// The result of `lookup_hash(hash_key(key))`.
-    pub by_hash: Option<Lookup>,
-}
-
 /// The configuration of a ring.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Config {
@@ -73,12 +55,9 @@ impl Config {
 pub const SIMILAR: Range<NodeNumber> = 1000..1016;
 
 /// The IDs of the first [`SIMILAR`] nodes. The other IDs are long, and differ only at the end.
-const SIMILAR_IDS: [&str; 13] = [
-    "db", "DB", "db ", "db.eu", "xdb", "db#a", "db:a", "db/a", "db-a", "db_a", "", "dé", "dè",
+const SIMILAR_IDS: [&str; 12] = [
+    "db", "DB", "db ", "db.eu", "xdb", "db#a", "db:a", "db/a", "db-a", "db_a", "dé", "dè",
 ];
-
-/// The [`SIMILAR`] node whose ID is the empty string.
-pub const EMPTY_ID: NodeNumber = 1010;
 
 /// The node whose weight is [`HEAVY_WEIGHT`].
 pub const HEAVY: NodeNumber = 2000;
@@ -159,14 +138,6 @@ runner::protocol! {
         fn remove_node(slot: Slot, number: NodeNumber) => {
             format!("ring{slot}.remove_node({:?});", node_id(*number))
         };
-        /// Adds a node and returns the size of the resulting set.
-        fn keys_claimed(slot: Slot, number: NodeNumber) -> usize => {
-            format!("ring{slot}.add_node({}).len()", node_code(*number))
-        };
-        /// Removes a node and returns the size of the resulting set.
-        fn keys_released(slot: Slot, number: NodeNumber) -> usize => {
-            format!("ring{slot}.remove_node({:?}).len()", node_id(*number))
-        };
 
         /// The members, sorted, because the statement fixes no order.
         fn nodes(slot: Slot) -> Vec<Node> => "ring{slot}.nodes()";
@@ -228,40 +199,18 @@ runner::protocol! {
 
         /// The position of a key.
         fn hash_key(key: String) -> u64 => "hash_key({key:?})";
-        /// The positions of `count` consecutive virtual nodes.
-        fn hash_vnodes(id: String, first: usize, count: u16) -> Vec<u64> =>
-            "({first}..).take({count}).map(|i| hash_vnode({id:?}, i))";
+        /// The positions of the first `count` virtual nodes.
+        fn hash_vnodes(id: String, count: u16) -> Vec<u64> =>
+            "(0..{count}).map(|i| hash_vnode({id:?}, i))";
 
         /// Two threads look up a key each, and return the IDs of its holders. If the ring is not
         /// `Sync`, they do so in turn.
         fn race_lookups(slot: Slot, first_key: String, second_key: String, schedule: Schedule) -> Raced<Vec<String>> =>
             "race(|| ring{slot}.lookup({first_key:?}), || ring{slot}.lookup({second_key:?}))";
-        /// A node joins while another thread looks up a key, each under a `RwLock`.
-        fn race_join(slot: Slot, number: NodeNumber, key: String, schedule: Schedule) -> Raced<Vec<String>> => {
-            format!(
-                "let shared = RwLock::new(&mut ring{slot}); \
-                 race(|| shared.write().unwrap().add_node({}), || shared.read().unwrap().lookup({key:?}))",
-                node_code(*number)
-            )
-        };
 
         /// The primaries just before, at and just after the first 16 points, by position.
         fn owners_near_points(slot: Slot) -> Vec<(u64, Option<String>)> =>
             "ring{slot}.lookup_hash(p) // for p within 1 of the first 16 positions of ring_debug()";
-        /// The holders and `ring_position` of a key, from `lookup` and from `lookup_hash`.
-        fn lookup_both(slot: Slot, key: String) -> BothLookups =>
-            "[ring{slot}.lookup({key:?}), ring{slot}.lookup_hash(hash_key({key:?}))]";
-        /// Like `keys_per_node`, for explicit keys.
-        fn count_sample(slot: Slot, keys: Vec<String>) -> BTreeMap<String, u64> =>
-            "ring{slot}.distribution_stats(&{keys:?}).keys_per_node";
-        /// Like `simulate_add`, for explicit keys.
-        fn simulate_add_sample(slot: Slot, number: NodeNumber, keys: Vec<String>) -> f64 => {
-            format!("ring{slot}.simulate_add(&{}, &{keys:?})", node_code(*number))
-        };
-        /// Like `simulate_remove`, for explicit keys.
-        fn simulate_remove_sample(slot: Slot, number: NodeNumber, keys: Vec<String>) -> f64 => {
-            format!("ring{slot}.simulate_remove({:?}, &{keys:?})", node_id(*number))
-        };
     }
     setup = |script| runner::default_setup(script, &[
         "let mut ring0 = ConsistentHashRing::new(ConsistentHashConfig::default());",

@@ -1,8 +1,7 @@
 //! Operations on one ring from two threads.
 
-use ex01::{ConsistentHashRing, PhysicalNode};
+use ex01::ConsistentHashRing;
 use runner::schedule::{Raced, Schedule, race};
-use std::sync::RwLock;
 
 use super::holder_ids;
 
@@ -48,22 +47,4 @@ impl<T> InTurn for Shared<'_, T> {
 /// Looks up both `keys`: concurrently if the ring is `Sync`, and otherwise in turn.
 pub(super) fn look_up_both(ring: &ConsistentHashRing, keys: [&str; 2], schedule: Schedule) -> Raced<Vec<String>> {
     Shared { ring, holders }.look_up(keys, schedule)
-}
-
-/// Adds `node` in one thread and looks up `key` in another, both under a `RwLock`. The adding
-/// thread returns no IDs.
-pub(super) fn add_while_looking_up(
-    ring: &mut ConsistentHashRing,
-    node: PhysicalNode,
-    key: &str,
-    schedule: Schedule,
-) -> Raced<Vec<String>> {
-    let shared = RwLock::new(ring);
-
-    let add = || {
-        shared.write().expect("the reader did not panic").add_node(node);
-        Vec::new()
-    };
-    let look_up = || holders(&shared.read().expect("the writer did not panic"), key);
-    race(schedule, add, look_up)
 }

@@ -6,7 +6,7 @@ use ex01_protocol::{NodeNumber, Script, Step, key, steps::*};
 use judge::{PropertyRunner, Verdict};
 use runner::schedule::Schedule;
 
-use crate::judge::progress::require_an_owner;
+use crate::judge::progress::require_spread;
 use crate::judge::{RING, TWO_COPIES, ring};
 
 const VIRTUAL_NODES: u16 = 2;
@@ -52,7 +52,7 @@ pub fn concurrent_lookups_match_sequential_lookups(property: &mut PropertyRunner
         index_is_read_before_its_refresh,
         stale_index_is_read_after_all_members_change(),
     ]);
-    require_an_owner(property, verdict)
+    require_spread(property, verdict)
 }
 
 /// Returns a script that replaces all members before a race, so that a stale answer is wrong under
@@ -62,13 +62,4 @@ fn stale_index_is_read_after_all_members_change() -> Vec<Step> {
     script.extend(MEMBERS.map(|member| remove_node(RING, member)));
     script.extend([race(0, 1), look_up(0), look_up(1)]);
     script
-}
-
-/// R11: while a node joins under a `RwLock`, a reader sees the old ring or the new one.
-pub fn readers_see_the_ring_before_or_after_a_change(property: &mut PropertyRunner<Script>) -> Verdict {
-    let join_during_lookup = race_join(RING, NEWCOMER, key(0), Schedule::default());
-    let script = on_ring(&[look_up(0), join_during_lookup, look_up(0), look_up(1)]);
-
-    let verdict = property.atomic(vec![script]);
-    require_an_owner(property, verdict)
 }

@@ -10,7 +10,7 @@ use proptest::prelude::*;
 use crate::judge::edge_calls::EdgeCalls;
 use crate::judge::histories::histories;
 use crate::judge::model::queries;
-use crate::judge::progress::require_an_owner;
+use crate::judge::progress::require_spread;
 use crate::judge::{
     ABSENT_NODE, AMBIGUOUS_NODES, FEW_CASES, ONE_COPY, OTHER_RING, RING, TWO_COPIES, TWO_DIGIT_POINTS, ring, scenarios,
 };
@@ -44,7 +44,7 @@ pub fn lookup_does_not_depend_on_join_order(property: &mut PropertyRunner<Script
         .forall(scripts, same_members_give_same_primaries);
     let verdict = verdict.and_then(|| property.every(fixed, same_members_give_same_primaries));
     let verdict = verdict.and_then(|| property.burst(&full_cache_goes_stale(), same_members_give_same_primaries));
-    require_an_owner(property, verdict)
+    require_spread(property, verdict)
 }
 
 /// Returns a script that compares two rings, which the [`AMBIGUOUS_NODES`] join in opposite orders.

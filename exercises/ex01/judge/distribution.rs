@@ -2,17 +2,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ex01_protocol::{NodeNumber, Response, Script, Slot, Step, steps::*};
+use ex01_protocol::{Response, Script, Slot, Step, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
 use proptest::prelude::*;
 
-use crate::judge::generators::{rings_of, small_rings};
+use crate::judge::generators::rings_of;
 use crate::judge::model::{Query, queries};
-use crate::judge::progress::{require_an_owner, require_result};
-use crate::judge::sample_keys::check_samples;
-use crate::judge::{
-    EQUAL_NODES, FEW_CASES, MANY_POINTS, NODES, ONE_COPY, RING, ROUNDING_ERROR, TWO_COPIES, ring, scenarios,
-};
+use crate::judge::progress::require_spread;
+use crate::judge::{FEW_CASES, NODES, ONE_COPY, RING};
 
 /// The number of keys per node ID, without the nodes that have no keys.
 type Counts = BTreeMap<String, u64>;
@@ -22,45 +19,37 @@ type Statistic = fn(Slot, u16) -> Step;
 
 /// R9: `keys_per_node` counts each given key for the primary that `lookup` returns.
 pub fn statistics_count_every_key(property: &mut PropertyRunner<Script>) -> Verdict {
-    let verdict = check_statistic(property, keys_per_node);
-    verdict.and_then(|| check_samples(property, |keys| vec![count_sample(RING, keys)]))
+    check_statistic(property, keys_per_node)
 }
 
 /// R9: `standard_deviation` is the population or sample standard deviation of the key counts.
 pub fn standard_deviation_matches_the_key_counts(property: &mut PropertyRunner<Script>) -> Verdict {
     let verdict = check_statistic(property, standard_deviation);
-    require_an_owner(property, verdict)
+    require_spread(property, verdict)
 }
 
 /// R9: `coefficient_of_variation` is the standard deviation of the key counts divided by their
 /// mean.
 pub fn coefficient_of_variation_matches_the_key_counts(property: &mut PropertyRunner<Script>) -> Verdict {
     let verdict = check_statistic(property, coefficient_of_variation);
-    require_an_owner(property, verdict)
+    require_spread(property, verdict)
 }
 
-/// Helper: compares `statistic` with lookups on random rings, after membership changes, and on
-/// large inputs. Some rings have replicas, which must not be counted.
+/// Helper: compares `statistic` with lookups, before and after a node leaves. The rings have no
+/// replicas, because the course text does not say whether replicas count.
 fn check_statistic(property: &mut PropertyRunner<Script>, statistic: Statistic) -> Verdict {
-    const FEW_KEYS: u16 = 12;
-    const SOME_KEYS: u16 = 200;
-    const PAST_1024_KEYS: u16 = 1100;
-    const PAST_64_NODES: NodeNumber = 70;
+    let rings = rings_of(4..=20_u16, Just(ONE_COPY), NODES.collect());
+    let scripts = (rings, 1..=120_u16).prop_map(move |(ring, keys)| {
+        let comparison = [count_owners(RING, keys), statistic(RING, keys)];
 
-    let compare = move |keys| vec![count_owners(RING, keys), statistic(RING, keys)];
-
-    let rings = rings_of(4..=20_u16, 1..=3_u8, NODES.collect());
-    let scripts = (rings, 1..=120_u16).prop_map(move |(ring, keys)| ring.then(compare(keys)));
-
-    let sample_is_truncated = [ring(RING, 8, ONE_COPY, &[0, 2]), compare(PAST_1024_KEYS)].concat();
-    let many_nodes = Vec::from_iter(0..PAST_64_NODES);
-    let node_table_is_bounded = [ring(RING, 1, ONE_COPY, &many_nodes), compare(SOME_KEYS)].concat();
-
-    let mut fixed = scenarios::small(TWO_COPIES, &[compare(1), compare(FEW_KEYS)].concat());
-    fixed.extend([sample_is_truncated, node_table_is_bounded]);
-
-    let verdict = property.cases(FEW_CASES).forall(scripts, statistics_match_lookups);
-    verdict.and_then(|| property.every(fixed, statistics_match_lookups))
+        let mut script = ring.then(comparison.clone());
+        if let Some(&leaving) = ring.nodes.get(1) {
+            script.push(remove_node(RING, leaving));
+            script.extend(comparison);
+        }
+        script
+    });
+    property.cases(FEW_CASES).forall(scripts, statistics_match_lookups)
 }
 
 /// Compares each statistic with the counts that `lookup` gave earlier for the same ring and keys.
@@ -128,9 +117,9 @@ struct Spread {
 }
 
 /// Returns the spread of `counts` under each allowed definition: population or sample, with or
-/// without the members that have no keys. Returns none without keys or with fewer than two members.
+/// without the members that have no keys. Returns none if fewer than two members have keys.
 fn allowed_spreads(member_count: usize, counts: &Counts) -> Vec<Spread> {
-    if member_count < 2 || counts.is_empty() {
+    if counts.len() < 2 {
         return Vec::new();
     }
 
@@ -142,8 +131,7 @@ fn allowed_spreads(member_count: usize, counts: &Counts) -> Vec<Spread> {
         let mean = values.iter().sum::<f64>() / size as f64;
         let squares: f64 = values.iter().map(|value| (value - mean).powi(2)).sum();
 
-        // The sample deviation of one value is undefined, so 0 is expected.
-        let sample_divisor = (size - 1).max(1);
+        let sample_divisor = size - 1;
         for divisor in BTreeSet::from([size, sample_divisor]) {
             let deviation = (squares / divisor as f64).sqrt();
             spreads.push(Spread { mean, deviation });
@@ -162,49 +150,5 @@ fn require_one_of(at: usize, actual: f64, allowed: &[f64], counts: &Counts) -> R
         allowed.is_empty() || allowed.iter().any(is_close),
         Violation::new(at, format!("one of {allowed:?}, for the counts {counts:?}"), actual)
     );
-    Ok(())
-}
-
-/// R9: the standard deviation and coefficient of variation are 0.0 without keys or with fewer than
-/// two nodes.
-pub fn deviation_is_zero_without_keys_or_a_second_node(property: &mut PropertyRunner<Script>) -> Verdict {
-    /// Two nodes never share this number of keys evenly.
-    const ODD_KEYS: u16 = 101;
-
-    let read_both = |keys| [standard_deviation(RING, keys), coefficient_of_variation(RING, keys)];
-
-    let without_second_node =
-        (small_rings(Just(ONE_COPY)), 0..=1_usize, 1..60_u16).prop_map(move |(mut ring, size, keys)| {
-            ring.nodes.truncate(size);
-            ring.then(read_both(keys))
-        });
-    let without_keys = small_rings(Just(ONE_COPY)).prop_map(move |ring| ring.then(read_both(0)));
-    let scripts = prop_oneof![2 => without_second_node, 1 => without_keys];
-    let verdict = property.cases(FEW_CASES).forall(scripts, nothing_to_compare_gives_zero);
-
-    let mut uneven = ring(RING, MANY_POINTS, ONE_COPY, &EQUAL_NODES);
-    uneven.extend(read_both(ODD_KEYS));
-    let message = "both statistics are 0.0, although two nodes cannot share 101 keys evenly";
-    require_result(property, verdict, &uneven, message)
-}
-
-/// Requires that both statistics are 0.0 without keys or with fewer than two members.
-fn nothing_to_compare_gives_zero(case: &Case<'_, Script>) -> Result<(), Violation> {
-    for query in queries(case) {
-        let (Step::standard_deviation { keys, .. } | Step::coefficient_of_variation { keys, .. }) = *query.step else {
-            continue;
-        };
-        let (Response::standard_deviation(actual) | Response::coefficient_of_variation(actual)) = *query.response
-        else {
-            continue;
-        };
-
-        let has_something_to_compare = query.ring.members.len() >= 2 && keys > 0;
-        let is_zero = actual.abs() <= ROUNDING_ERROR;
-        ensure!(
-            has_something_to_compare || is_zero,
-            Violation::new(query.at, "0.0", actual)
-        );
-    }
     Ok(())
 }

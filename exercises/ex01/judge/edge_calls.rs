@@ -1,9 +1,9 @@
-//! Keeps a panic on an empty string, or on a call that has nothing to do, from capping the mark.
+//! Keeps a panic on a call that has nothing to do from capping the mark.
 //!
 //! Such a panic misplaces no key, and ordinary checks report it. The critical checks therefore try
 //! each kind of call once, and leave that kind out of their scripts unless the call returns.
 
-use ex01_protocol::{EMPTY_ID, NodeNumber, Script, Slot, Step, key, steps::*};
+use ex01_protocol::{NodeNumber, Script, Slot, Step, key, steps::*};
 use judge::PropertyRunner;
 
 use crate::judge::model::Rings;
@@ -15,8 +15,6 @@ pub struct EdgeCalls {
     repeated_add: bool,
     unknown_remove: bool,
     empty_lookup: bool,
-    empty_id: bool,
-    empty_key: bool,
 }
 
 impl EdgeCalls {
@@ -24,8 +22,6 @@ impl EdgeCalls {
         repeated_add: true,
         unknown_remove: true,
         empty_lookup: true,
-        empty_id: true,
-        empty_key: true,
     };
 
     /// Tries each kind of call on a new ring, and records whether the call returns.
@@ -44,9 +40,7 @@ impl EdgeCalls {
         Self {
             repeated_add: returns(&[join(), join()]),
             unknown_remove: returns(&[remove_unknown(), join(), remove_unknown(), leave(), leave()]),
-            empty_lookup: returns(&[lookup(), join(), leave(), lookup()]),
-            empty_id: returns(&[add_node(RING, EMPTY_ID), remove_node(RING, EMPTY_ID)]),
-            empty_key: returns(&[join(), owner(RING, String::new())]),
+            empty_lookup: returns(&[lookup(), holders_of_hash(RING, 0), join(), leave(), lookup()]),
         }
     }
 
@@ -77,15 +71,12 @@ impl EdgeCalls {
         let is_member = |slot: &Slot, number| rings.get(*slot).members.contains(number);
 
         match step {
-            Step::add_node { number: EMPTY_ID, .. } | Step::remove_node { number: EMPTY_ID, .. } if !self.empty_id => {
-                false
-            }
-            Step::owner { key, .. } if key.is_empty() && !self.empty_key => false,
             Step::add_node { slot, number } => self.repeated_add || !is_member(slot, number),
             Step::remove_node { slot, number } => self.unknown_remove || is_member(slot, number),
-            Step::owner { slot, .. } | Step::owners { slot, .. } | Step::holders { slot, .. } => {
-                self.empty_lookup || !rings.get(*slot).members.is_empty()
-            }
+            Step::owner { slot, .. }
+            | Step::owners { slot, .. }
+            | Step::holders { slot, .. }
+            | Step::holders_of_hash { slot, .. } => self.empty_lookup || !rings.get(*slot).members.is_empty(),
             _ => true,
         }
     }

@@ -9,7 +9,7 @@ use proptest::prelude::*;
 use crate::judge::edge_calls::EdgeCalls;
 use crate::judge::generators::small_rings;
 use crate::judge::histories::histories;
-use crate::judge::progress::require_an_owner;
+use crate::judge::progress::require_spread;
 use crate::judge::{FEW_CASES, RING, TWO_COPIES, scenarios};
 
 /// The number of keys whose primaries are tracked.
@@ -29,7 +29,7 @@ pub fn adding_moves_keys_to_the_new_node_only(property: &mut PropertyRunner<Scri
     let full_ring_is_rebuilt = scenarios::growth(TWO_COPIES, &[owners(RING, KEYS)]);
 
     let verdict = property.cases(FEW_CASES).forall(scripts, only_affected_keys_move);
-    let verdict = require_an_owner(property, verdict);
+    let verdict = require_spread(property, verdict);
     let verdict = verdict.and_then(|| property.every([fixed], only_affected_keys_move));
     verdict.and_then(|| property.burst(&full_ring_is_rebuilt, only_affected_keys_move))
 }
@@ -51,7 +51,7 @@ pub fn removing_moves_only_the_keys_of_the_node(property: &mut PropertyRunner<Sc
     let fixed = edge_calls.filter_all(scenarios::all(TWO_COPIES, &lookups(RING)));
 
     let verdict = property.cases(FEW_CASES).forall(scripts, only_affected_keys_move);
-    let verdict = require_an_owner(property, verdict);
+    let verdict = require_spread(property, verdict);
     verdict.and_then(|| property.every(fixed, only_affected_keys_move))
 }
 

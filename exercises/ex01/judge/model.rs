@@ -88,12 +88,12 @@ impl Rings {
             } => {
                 self.0.insert(slot, Ring::new(Config::new(virtual_nodes, replication)));
             }
-            Step::add_node { slot, number } | Step::keys_claimed { slot, number } => {
+            Step::add_node { slot, number } => {
                 if let Some(ring) = self.0.get_mut(&slot) {
                     ring.members.insert(number);
                 }
             }
-            Step::remove_node { slot, number } | Step::keys_released { slot, number } => {
+            Step::remove_node { slot, number } => {
                 if let Some(ring) = self.0.get_mut(&slot) {
                     ring.members.remove(&number);
                 }
@@ -153,8 +153,7 @@ pub fn queries<'c>(case: &'c Case<'_, Script>) -> Vec<Query<'c>> {
 /// Returns the slot that `step` queries, if the step's response is judged against the model.
 fn queried_slot(step: &Step) -> Option<Slot> {
     match *step {
-        Step::keys_released { slot, .. }
-        | Step::points { slot }
+        Step::points { slot }
         | Step::owner { slot, .. }
         | Step::owner_of_hash { slot, .. }
         | Step::owner_of_hashed_key { slot, .. }

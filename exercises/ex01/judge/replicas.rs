@@ -11,7 +11,7 @@ use crate::judge::edge_calls::EdgeCalls;
 use crate::judge::generators::{any_key, numbered_key, position, small_rings};
 use crate::judge::histories::histories;
 use crate::judge::model::{Query, queries};
-use crate::judge::progress::require_an_owner;
+use crate::judge::progress::require_spread;
 use crate::judge::{FEW_CASES, MANY_COPIES, MORE_CASES, RING, THREE_COPIES, scenarios};
 
 const ENOUGH_HOLDERS: &str = "R5: a key is held by `replication_factor` distinct members, or by all of them.";
@@ -69,8 +69,8 @@ pub fn lookup_finds_enough_distinct_members(property: &mut PropertyRunner<Script
 
     let verdict = property.cases(FEW_CASES).forall(scripts, keys_have_enough_holders);
     let verdict = verdict.and_then(|| property.every(edge_calls.filter_all(fixed), keys_have_enough_holders));
-    let verdict = require_an_owner(property, verdict);
-    let verdict = verdict.and_then(|| check_lookup_hash(property));
+    let verdict = require_spread(property, verdict);
+    let verdict = verdict.and_then(|| check_lookup_hash(property, edge_calls));
     verdict.and_then(|| property.burst(&full_ring_drops_points, keys_have_enough_holders))
 }
 
@@ -79,22 +79,18 @@ fn look_up_keys(slot: Slot, keys: &[String]) -> Vec<Step> {
     keys.iter().map(|key| holders(slot, key.clone())).collect()
 }
 
-/// Helper: checks that `lookup_hash` finds enough members. It is not a core operation, so a missing
-/// method passes, and so does a method that panics in the fixed scripts.
-fn check_lookup_hash(property: &mut PropertyRunner<Script>) -> Verdict {
+/// Helper: checks that `lookup_hash` finds enough members.
+fn check_lookup_hash(property: &mut PropertyRunner<Script>, edge_calls: EdgeCalls) -> Verdict {
     const CASES: u32 = 24;
 
     let around_the_ring = scenarios::around_the_ring(|hash| holders_of_hash(RING, hash));
-    let mut fixed = scenarios::small(THREE_COPIES, &around_the_ring);
+    let mut fixed = edge_calls.filter_all(scenarios::small(THREE_COPIES, &around_the_ring));
     fixed.push(walk_skips_its_starting_point());
 
-    let always_returns = fixed.iter().all(|script| property.returns(script));
-    if !always_returns {
-        return property.every_unless_panic(fixed, positions_have_enough_holders);
-    }
-
-    let scripts = (histories(), vec(position(), 3))
-        .prop_map(|(history, hashes)| history.script(|slot| look_up_hashes(slot, &hashes)));
+    let scripts = (histories(), vec(position(), 3)).prop_map(move |(history, hashes)| {
+        let script = history.script(|slot| look_up_hashes(slot, &hashes));
+        edge_calls.filter(script)
+    });
     let verdict = property.cases(CASES).forall(scripts, positions_have_enough_holders);
     verdict.and_then(|| property.every(fixed, positions_have_enough_holders))
 }
@@ -121,22 +117,14 @@ fn look_up_hashes(slot: Slot, hashes: &[u64]) -> Vec<Step> {
 }
 
 /// Requires that `lookup_hash` finds enough distinct members, and the same holders on rings with
-/// the same members. A stub that never finds a node passes.
+/// the same members.
 fn positions_have_enough_holders(case: &Case<'_, Script>) -> Result<(), Violation> {
-    let mut lookups = Vec::new();
-    for query in queries(case) {
-        if let Response::holders_of_hash(holders) | Response::holders_of_vnode(holders) = query.response {
-            lookups.push((query, holders));
-        }
-    }
-
-    let is_stub = lookups.iter().all(|(_, holders)| holders.is_none());
-    if is_stub {
-        return Ok(());
-    }
-
     let mut first_holders = BTreeMap::new();
-    for (query, holders) in lookups {
+    for query in queries(case) {
+        let (Response::holders_of_hash(holders) | Response::holders_of_vnode(holders)) = query.response else {
+            continue;
+        };
+
         let ids: BTreeSet<&String> = holders.iter().flatten().collect();
         let needed = query.ring.holder_count();
         let are_members = ids.iter().all(|id| query.ring.has_member(id));
@@ -210,7 +198,7 @@ pub fn lookup_returns_the_address_and_weight_of_nodes(property: &mut PropertyRun
 
     let verdict = property.forall(scripts, holders_equal_members);
     let verdict = verdict.and_then(|| property.every(fixed, holders_equal_members));
-    require_an_owner(property, verdict)
+    require_spread(property, verdict)
 }
 
 /// Requires that each holder equals a member in all fields.

@@ -26,7 +26,7 @@ pub fn a_key_belongs_to_the_next_point(property: &mut PropertyRunner<Script>) ->
     verdict.and_then(|| property.every(fixed, walks_in_one_direction))
 }
 
-/// R5: the replicas are the next distinct nodes on the walk that finds the primary.
+/// R13: the replicas are the next distinct nodes on the walk that finds the primary.
 pub fn replicas_are_the_next_distinct_nodes(property: &mut PropertyRunner<Script>) -> Verdict {
     let lookup = |hash| holders_of_hash(RING, hash);
     let lookups = vec(position().prop_map(lookup), 1..12);

@@ -18,7 +18,10 @@ pub struct ConsistentHashConfig {
 impl Default for ConsistentHashConfig {
     /// 150 virtual nodes per node and three copies of each key.
     fn default() -> Self {
-        todo!()
+        Self {
+            virtual_nodes: 150,
+            replication_factor: 3,
+        }
     }
 }
 
@@ -72,8 +75,7 @@ impl ConsistentHashRing {
         todo!("add_node {node:?}")
     }
 
-    /// Removes a node (R6, R10). Returns what must be redistributed, or an empty set for an unknown
-    /// node.
+    /// Removes a node (R6, R10). Returns what must be redistributed.
     pub fn remove_node(&mut self, node_id: &str) -> HashSet<u64> {
         todo!("remove_node {node_id}")
     }
@@ -113,7 +115,7 @@ impl ConsistentHashRing {
         todo!("simulate_remove {node_id} {sample_keys:?}")
     }
 
-    /// Returns all ring positions in ascending order, each with a string of your choice (R2).
+    /// Returns all ring positions, each with a string of your choice (R2).
     pub fn ring_debug(&self) -> Vec<(u64, String)> {
         todo!()
     }
