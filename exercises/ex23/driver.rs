@@ -4,16 +4,12 @@ mod partitioning;
 mod ranges;
 mod rebalancing;
 mod scatter_gather;
-mod tables;
 
 use ex23::{
     DynamicPartitionScheme, FixedPartitionScheme, GlobalSecondaryIndex, HotSpotDetector, LocalSecondaryIndex,
     PartitionRouter, ScatterGather,
 };
-use ex23_protocol::{
-    ColumnGroup, Entry, Keys, Move, Partitioning, PlanStrategy, Ranges, RowPlacement, Thresholds, node, range_count,
-    ratio,
-};
+use ex23_protocol::{Entry, Keys, Move, Partitioning, PlanStrategy, Ranges, Thresholds, node, ratio};
 use runner::collections::VecSet;
 use runner::sorting::sort;
 use std::collections::BTreeMap;
@@ -51,44 +47,12 @@ fn sorted<T: Ord>(items: impl IntoIterator<Item = T>) -> Vec<T> {
 }
 
 impl Partitioning for Driver {
-    fn rows(&mut self, boundaries: Vec<i64>, keys: Vec<i64>) -> RowPlacement {
-        let partitioner = partitioning::by_range(&boundaries, range_count(&boundaries));
-        tables::split_rows(&partitioner, &keys)
-    }
-
-    fn hashed_rows(&mut self, partitions: u32, count: u16) -> RowPlacement {
-        let keys: Vec<i64> = (0..count.into()).collect();
-        tables::split_rows(&partitioning::by_hash(partitions), &keys)
-    }
-
-    fn ring_rows(&mut self, partitions: u32, virtual_nodes: u16, count: u16) -> RowPlacement {
-        let keys: Vec<i64> = (0..count.into()).collect();
-        tables::split_rows(&partitioning::on_a_ring(partitions, virtual_nodes), &keys)
-    }
-
-    fn split_columns(&mut self, groups: Vec<Vec<String>>, ungrouped: Vec<String>, rows: u16) -> Vec<ColumnGroup> {
-        tables::split_columns(&groups, &ungrouped, rows)
-    }
-
     fn range(&mut self, boundaries: Vec<i64>, key: i64) -> u32 {
-        let partitions = range_count(&boundaries);
-        self.range_of(boundaries, partitions, key)
-    }
-
-    fn range_of(&mut self, boundaries: Vec<i64>, partitions: u32, key: i64) -> u32 {
-        partitioning::place_number(&partitioning::by_range(&boundaries, partitions), key)
-    }
-
-    fn range_of_bytes(&mut self, boundary: i64, key: Vec<u8>) -> u32 {
-        partitioning::place(&partitioning::by_range(&[boundary], 2), key)
+        partitioning::place_number(&partitioning::by_range(&boundaries), key)
     }
 
     fn hash(&mut self, partitions: u32, key: Vec<u8>) -> u32 {
         partitioning::place(&partitioning::by_hash(partitions), key)
-    }
-
-    fn ring(&mut self, partitions: u32, virtual_nodes: u16, key: Vec<u8>) -> u32 {
-        partitioning::place(&partitioning::on_a_ring(partitions, virtual_nodes), key)
     }
 
     fn hashed(&mut self, partitions: u32, keys: Keys, count: u16) -> BTreeMap<u32, u16> {
@@ -108,10 +72,6 @@ impl Partitioning for Driver {
 
     fn detector(&mut self, sixteenths: u32) {
         self.detector = Some(HotSpotDetector::new(ratio(sixteenths)));
-    }
-
-    fn detector_with_partitions(&mut self, sixteenths: u32, partitions: u32) {
-        self.detector = Some(HotSpotDetector::with_partitions(ratio(sixteenths), partitions));
     }
 
     fn access(&mut self, partition: u32, times: u32) {
@@ -166,18 +126,9 @@ impl Partitioning for Driver {
         ranges::split_repeatedly(scheme, key, times)
     }
 
-    fn locate_edges(&mut self) -> (Vec<(i64, u32)>, Ranges) {
-        self.dynamic.as_ref().map(ranges::locate_edges).unwrap_or_default()
-    }
-
     fn merge(&mut self, key: i64) -> (bool, Ranges) {
         let scheme = self.dynamic.as_mut();
         scheme.map(|scheme| ranges::merge(scheme, key)).unwrap_or_default()
-    }
-
-    fn locate(&mut self, key: i64) -> (u32, Ranges) {
-        let scheme = self.dynamic.as_ref();
-        scheme.map(|scheme| ranges::locate(scheme, key)).unwrap_or_default()
     }
 
     fn plan(&mut self, strategy: PlanStrategy, current: Vec<u32>, nodes: Vec<u32>) -> Vec<Move> {
@@ -186,16 +137,6 @@ impl Partitioning for Driver {
 
     fn plan_by_capacity(&mut self, capacities: Vec<u32>, current: Vec<u32>, nodes: Vec<u32>) -> Vec<Move> {
         rebalancing::plan(&rebalancing::with_capacities(&capacities), &current, &nodes)
-    }
-
-    fn plan_at_random(&mut self, partitions: u16, nodes: u32) -> Vec<Move> {
-        let all_on_node_0 = vec![0; partitions.into()];
-        let nodes: Vec<u32> = (0..nodes).collect();
-        rebalancing::plan(
-            &rebalancing::with_strategy(PlanStrategy::Random),
-            &all_on_node_0,
-            &nodes,
-        )
     }
 
     fn router(&mut self, boundaries: Vec<i64>) {
@@ -216,7 +157,9 @@ impl Partitioning for Driver {
         let Some(router) = &mut self.router else {
             return Vec::new();
         };
-        sorted(PartitionRouter::all_nodes(router).into_iter().cloned())
+        let mut nodes = sorted(PartitionRouter::all_nodes(router).into_iter().cloned());
+        nodes.dedup();
+        nodes
     }
 
     fn local_add(&mut self, entry: Entry) {
@@ -226,19 +169,9 @@ impl Partitioning for Driver {
         }
     }
 
-    fn local_remove(&mut self, entry: Entry) -> bool {
-        self.in_local.remove(&entry);
-        LocalSecondaryIndex::remove(self.local(), entry.partition, &IndexKey(entry.key), &entry.value)
-    }
-
     fn local_query(&mut self, key: u32) -> Vec<u32> {
         let values = LocalSecondaryIndex::query(self.local(), &IndexKey(key));
         sorted(values.into_iter().copied())
-    }
-
-    fn local_query_partition(&mut self, partition: u32, key: u32) -> Vec<u32> {
-        let entries = LocalSecondaryIndex::query_partition(self.local(), partition, &IndexKey(key));
-        sorted(entries.into_iter().copied())
     }
 
     fn global_add(&mut self, entry: Entry) {
@@ -246,19 +179,6 @@ impl Partitioning for Driver {
         if is_new {
             GlobalSecondaryIndex::index(self.global(), entry.partition, IndexKey(entry.key), entry.value);
         }
-    }
-
-    fn index_values(&mut self, count: u32, partitions: u32, keys: u32) {
-        for value in 0..count {
-            let entry = Entry::spread(value, partitions, keys);
-            self.local_add(entry);
-            self.global_add(entry);
-        }
-    }
-
-    fn global_remove(&mut self, entry: Entry) -> bool {
-        self.in_global.remove(&entry);
-        GlobalSecondaryIndex::remove(self.global(), entry.partition, &IndexKey(entry.key), &entry.value)
     }
 
     fn global_query(&mut self, key: u32) -> Vec<(u32, u32)> {

@@ -8,7 +8,6 @@ mod balance;
 mod fixed_scheme;
 mod hashing;
 mod hot_spots;
-mod index_model;
 mod indexes;
 mod partitioning;
 mod plan_model;
@@ -17,20 +16,15 @@ mod ranges;
 mod rebalancing;
 mod routes;
 mod scatter_gather;
-mod tables;
 
 use ex23_protocol::{Script, Step, UPPER_CASE_NODE};
 
 judge::main!(crate::driver::Driver);
 
-/// A number that becomes 0 in 8 bits.
-const ZERO_IN_U8: u32 = 256;
 /// A number that becomes 0 in 16 bits.
 const ZERO_IN_U16: u32 = 65_536;
 /// A count that becomes 1 in 8 bits.
 const WRAPS_U8: u32 = 257;
-/// A count that becomes 1 in 16 bits.
-const WRAPS_U16: u32 = 65_537;
 /// More partitions than a batch of 1,024 holds, but few enough for a quadratic design.
 const PAST_A_BATCH: u32 = 1_025;
 

@@ -2,7 +2,7 @@
 //! scatter-gather.
 //!
 //! Arguments are normalised to avoid unspecified input: boundaries are sorted, and duplicate nodes,
-//! partitions, columns and index entries are dropped.
+//! partitions and index entries are dropped.
 
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -17,10 +17,6 @@ pub enum Keys {
     Names,
     /// Long URLs that differ only in the middle, so that neither end tells them apart.
     LongUrls,
-    /// Sequences of 16 bytes drawn from these two, such as `a` and `A`.
-    TwoBytes(u8, u8),
-    /// Keys of 1,030 bytes that differ only in the last two.
-    LongPrefix,
 }
 
 impl Keys {
@@ -33,19 +29,6 @@ impl Keys {
                 let path = "catalog/".repeat(32);
                 let query = "&lang=fr".repeat(8);
                 format!("https://example.org/{path}?item={number}{query}").into_bytes()
-            }
-            Self::TwoBytes(byte_for_zero, byte_for_one) => {
-                let mut key = Vec::new();
-                for bit in 0..u16::BITS {
-                    let is_set = (number >> bit) & 1 == 1;
-                    key.push(if is_set { byte_for_one } else { byte_for_zero });
-                }
-                key
-            }
-            Self::LongPrefix => {
-                let mut key = vec![b'x'; 1028];
-                key.extend(number.to_be_bytes());
-                key
             }
         }
     }
@@ -73,26 +56,6 @@ pub struct Move {
     pub to: String,
 }
 
-/// A `VerticalPartition`.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub struct ColumnGroup {
-    /// `partition_id`.
-    pub id: u32,
-    /// `columns`, sorted.
-    pub columns: Vec<String>,
-    /// `data`.
-    pub data: BTreeMap<String, Vec<String>>,
-}
-
-/// The key and the partition of each row of a table, sorted.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct RowPlacement {
-    /// According to `HorizontalPartition::split`.
-    pub by_split: Vec<(i64, u32)>,
-    /// According to `partition_for_key`.
-    pub by_partitioner: Vec<(i64, u32)>,
-}
-
 /// An entry of a secondary index.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Entry {
@@ -102,18 +65,6 @@ pub struct Entry {
     pub key: u32,
     /// The value that a query of the key returns.
     pub value: u32,
-}
-
-impl Entry {
-    /// Returns the entry with this `value` in a table that is spread over a number of `partitions`
-    /// and of `keys`.
-    pub fn spread(value: u32, partitions: u32, keys: u32) -> Self {
-        Self {
-            partition: value % partitions,
-            key: value % keys,
-            value,
-        }
-    }
 }
 
 /// A range of a dynamic scheme.
@@ -249,13 +200,6 @@ pub fn capacity_table(capacities: &[u32]) -> Vec<(String, u32)> {
     table
 }
 
-/// Returns the columns of a table: those in `groups` and the `ungrouped` ones, each once.
-pub fn table_columns(groups: &[Vec<String>], ungrouped: &[String]) -> Vec<String> {
-    let mut columns = groups.concat();
-    columns.extend_from_slice(ungrouped);
-    distinct(&columns)
-}
-
 /// Sorts and deduplicates numbers.
 pub fn ascending(numbers: &[i64]) -> Vec<i64> {
     let numbers: BTreeSet<i64> = numbers.iter().copied().collect();
@@ -293,18 +237,21 @@ fn show_boundaries(boundaries: &[i64]) -> String {
 }
 
 /// Prints the creation of a range partitioner.
-fn show_range(boundaries: &[i64], partitions: u32) -> String {
+fn show_range(boundaries: &[i64]) -> String {
+    let partitions = range_count(boundaries);
     let boundaries = show_boundaries(boundaries);
     format!("Partitioner::new(PartitionStrategy::Range {{ boundaries: {boundaries} }}, {partitions})")
 }
 
 /// Prints the creation of a hash partitioner.
 fn show_hash(partitions: u32) -> String {
+    let partitions = partitions.max(1);
     format!("Partitioner::new(PartitionStrategy::Hash {{ num_partitions: {partitions} }}, {partitions})")
 }
 
 /// Prints the creation of a consistent-hashing partitioner.
 fn show_ring(partitions: u32, virtual_nodes: u16) -> String {
+    let partitions = partitions.max(1);
     let virtual_nodes = virtual_nodes.max(1);
     format!("Partitioner::new(PartitionStrategy::ConsistentHash {{ virtual_nodes: {virtual_nodes} }}, {partitions})")
 }
@@ -345,49 +292,16 @@ fn summarise_nodes(numbers: &[u32]) -> String {
 runner::protocol! {
     /// Calls to the partitioning API. Steps on an object that was not created do nothing.
     pub trait Partitioning {
-        /// Splits rows with these `keys` by range.
-        fn rows(boundaries: Vec<i64>, keys: Vec<i64>) -> RowPlacement => {
-            let partitioner = show_range(boundaries, range_count(boundaries));
-            format!("HorizontalPartition::split(/* rows with the keys {keys:?} */, &{partitioner}); // (key, partition) of each row")
-        };
-        /// Splits rows with the keys `0..count` by hash.
-        fn hashed_rows(partitions: u32, count: u16) -> RowPlacement => {
-            format!("HorizontalPartition::split(/* rows with the keys 0..{count} */, &{});", show_hash(*partitions))
-        };
-        /// Splits rows with the keys `0..count` by consistent hashing.
-        fn ring_rows(partitions: u32, virtual_nodes: u16, count: u16) -> RowPlacement => {
-            let partitioner = show_ring(*partitions, *virtual_nodes);
-            format!("HorizontalPartition::split(/* rows with the keys 0..{count} */, &{partitioner});")
-        };
-        /// Splits a table into `groups` of columns. The table has the columns of the groups and the
-        /// `ungrouped` columns, each with a number of `rows`.
-        fn split_columns(groups: Vec<Vec<String>>, ungrouped: Vec<String>, rows: u16) -> Vec<ColumnGroup> => {
-            let columns = table_columns(groups, ungrouped);
-            let groups: Vec<_> = groups.iter().map(|group| distinct(group)).collect();
-            format!("VerticalPartition::split(/* a table with {rows} rows and the columns {columns:?} */, &{groups:?});")
-        };
 
         /// The partition of a number, by range; there are as many partitions as the boundaries
         /// make.
         fn range(boundaries: Vec<i64>, key: i64) -> u32 => {
-            let partitioner = show_range(boundaries, range_count(boundaries));
+            let partitioner = show_range(boundaries);
             format!("{partitioner}.partition_for_key(/* {key} */);")
-        };
-        /// The partition of a number, by range, with any number of `partitions`.
-        fn range_of(boundaries: Vec<i64>, partitions: u32, key: i64) -> u32 => {
-            format!("{}.partition_for_key(/* {key} */);", show_range(boundaries, *partitions))
-        };
-        /// Returns the partition of a byte key, given one boundary.
-        fn range_of_bytes(boundary: i64, key: Vec<u8>) -> u32 => {
-            format!("{}.partition_for_key(/* the bytes {key:?} */);", show_range(&[*boundary], 2))
         };
         /// The partition of a key, by hash.
         fn hash(partitions: u32, key: Vec<u8>) -> u32 => {
             format!("{}.partition_for_key(/* the bytes {key:?} */);", show_hash(*partitions))
-        };
-        /// The partition of a key, by its place on a ring.
-        fn ring(partitions: u32, virtual_nodes: u16, key: Vec<u8>) -> u32 => {
-            format!("{}.partition_for_key(/* the bytes {key:?} */);", show_ring(*partitions, *virtual_nodes))
         };
         /// How many of the first keys are in each partition, by hash.
         fn hashed(partitions: u32, keys: Keys, count: u16) -> BTreeMap<u32, u16> => {
@@ -400,10 +314,6 @@ runner::protocol! {
 
         /// Creates a detector with `new`.
         fn detector(sixteenths: u32) => { format!("let mut detector = HotSpotDetector::new({:?});", ratio(*sixteenths)) };
-        /// Creates a detector with `with_partitions`.
-        fn detector_with_partitions(sixteenths: u32, partitions: u32) => {
-            format!("let mut detector = HotSpotDetector::with_partitions({:?}, {partitions});", ratio(*sixteenths))
-        };
         /// Records accesses.
         fn access(partition: u32, times: u32) => "for _ in 0..{times} {{ detector.record_access({partition}); }}";
         /// The hot partitions.
@@ -419,23 +329,19 @@ runner::protocol! {
         /// Creates a dynamic scheme. Each step on the scheme also returns its partitions.
         fn dynamic(thresholds: Thresholds) -> Ranges => {
             let Thresholds { split, merge } = thresholds.normalised();
-            format!("let mut dynamic = DynamicPartitionScheme::new({split}, {merge}); dynamic.partitions();")
+            format!("let mut dynamic = DynamicPartitionScheme::new({split}, {merge}); &dynamic.partitions;")
         };
         /// Sets the size of the partition that contains `key`.
-        fn resize(key: i64, size: u64) -> Ranges => { format!("dynamic.set_size(/* the partition of {} */, {size}); dynamic.partitions();", named(*key)) };
+        fn resize(key: i64, size: u64) -> Ranges => { format!("dynamic.partitions[/* the partition of {} */].size = {size}; &dynamic.partitions;", named(*key)) };
         /// Splits the partition of a key, if it is large.
-        fn split(key: i64) -> (Option<u32>, Ranges) => { format!("dynamic.maybe_split(/* the partition of {} */); dynamic.partitions();", named(*key)) };
+        fn split(key: i64) -> (Option<u32>, Ranges) => { format!("dynamic.maybe_split(/* the partition of {} */); &dynamic.partitions;", named(*key)) };
         /// Makes the partition of a key [`OVERSIZED`] and splits it, `times` times or until it
         /// refuses.
         fn split_repeatedly(key: i64, times: u8) -> Ranges => {
-            format!("for _ in 0..{times} {{ let id = /* the partition of {} */; dynamic.set_size(id, {OVERSIZED}); dynamic.maybe_split(id); }}", named(*key))
+            format!("for _ in 0..{times} {{ dynamic.maybe_split(/* the partition of {}, with its size set to {OVERSIZED} */); }}", named(*key))
         };
-        /// Returns the partition of the first key of each range, and of the key before it.
-        fn locate_edges() -> (Vec<(i64, u32)>, Ranges) => "dynamic.partition_for(/* the keys on both sides of each range_start */);";
         /// Merges the partition of a key, if it is small.
-        fn merge(key: i64) -> (bool, Ranges) => { format!("dynamic.maybe_merge(/* the partition of {} */); dynamic.partitions();", named(*key)) };
-        /// The partition of a key, as the scheme says.
-        fn locate(key: i64) -> (u32, Ranges) => { format!("dynamic.partition_for({}); dynamic.partitions();", named(*key)) };
+        fn merge(key: i64) -> (bool, Ranges) => { format!("dynamic.maybe_merge(/* the partition of {} */); &dynamic.partitions;", named(*key)) };
 
         /// Plans a rebalance onto `nodes`. `current[i]` is the node of `partition_id(i)`.
         fn plan(strategy: PlanStrategy, current: Vec<u32>, nodes: Vec<u32>) -> Vec<Move> => {
@@ -448,37 +354,25 @@ runner::protocol! {
             let arguments = format!("{}, &{:?}", show_placement(current), node_names(nodes));
             format!("PartitionRebalancer::with_capacities(/* {table:?} */).plan_rebalance({arguments});")
         };
-        /// Plans at random for a number of `partitions`, all on `n0`, and a number of `nodes`.
-        fn plan_at_random(partitions: u16, nodes: u32) -> Vec<Move> =>
-            "PartitionRebalancer::new(RebalanceStrategy::Random).plan_rebalance(/* {partitions} partitions on n0 */, /* {nodes} nodes, n0.. */);";
 
         /// A router by range.
         fn router(boundaries: Vec<i64>) => {
-            let partitioner = show_range(boundaries, range_count(boundaries));
+            let partitioner = show_range(boundaries);
             format!("let mut router = PartitionRouter::new({partitioner});")
         };
         /// Routes a partition to a node.
         fn routing(partition: u32, node_number: u32) => { format!("router.update_routing({partition}, {:?}.into());", node(*node_number)) };
         /// The node of a key.
         fn lookup(key: i64) -> Option<String> => "router.lookup(/* {key} */);";
-        /// All nodes, sorted.
+        /// All nodes, sorted and without duplicates.
         fn all_nodes() -> Vec<String> => "router.all_nodes();";
 
         /// Adds an entry to the local index, unless the entry is there.
         fn local_add(entry: Entry) => { format!("local.index({}, {}, {});", entry.partition, entry.key, entry.value) };
-        /// Removes an entry from the local index.
-        fn local_remove(entry: Entry) -> bool => { format!("local.remove({}, &{}, &{});", entry.partition, entry.key, entry.value) };
         /// The entries of all partitions, sorted.
         fn local_query(key: u32) -> Vec<u32> => "local.query(&{key});";
-        /// The entries of one partition, sorted.
-        fn local_query_partition(partition: u32, key: u32) -> Vec<u32> => "local.query_partition({partition}, &{key});";
         /// Adds an entry to the global index, unless the entry is there.
         fn global_add(entry: Entry) => { format!("global.index({}, {}, {});", entry.partition, entry.key, entry.value) };
-        /// Adds the values below `count` to both indexes, as [`Entry::spread`] gives them.
-        fn index_values(count: u32, partitions: u32, keys: u32) =>
-            "for n in 0..{count} {{ local.index(n % {partitions}, n % {keys}, n); global.index(n % {partitions}, n % {keys}, n); }}";
-        /// Removes an entry from the global index.
-        fn global_remove(entry: Entry) -> bool => { format!("global.remove({}, &{}, &{});", entry.partition, entry.key, entry.value) };
         /// The entries and their partitions, sorted.
         fn global_query(key: u32) -> Vec<(u32, u32)> => "global.query(&{key});";
 

@@ -13,20 +13,22 @@ impl PartitionKey for Key {
 }
 
 /// Creates a range partitioner.
-pub(super) fn by_range(boundaries: &[i64], partitions: u32) -> Partitioner {
+pub(super) fn by_range(boundaries: &[i64]) -> Partitioner {
+    let partitions = range_count(boundaries);
     let boundaries = ascending(boundaries);
     Partitioner::new(PartitionStrategy::Range { boundaries }, partitions)
 }
 
 /// Creates a hash partitioner.
-pub(super) fn by_hash(num_partitions: u32) -> Partitioner {
+pub(super) fn by_hash(partitions: u32) -> Partitioner {
+    let num_partitions = partitions.max(1);
     Partitioner::new(PartitionStrategy::Hash { num_partitions }, num_partitions)
 }
 
 /// Creates a consistent-hashing partitioner, with at least one virtual node for each partition.
 pub(super) fn on_a_ring(partitions: u32, virtual_nodes: u16) -> Partitioner {
     let virtual_nodes = u32::from(virtual_nodes.max(1));
-    Partitioner::new(PartitionStrategy::ConsistentHash { virtual_nodes }, partitions)
+    Partitioner::new(PartitionStrategy::ConsistentHash { virtual_nodes }, partitions.max(1))
 }
 
 /// Returns the partition of the key with these bytes.
@@ -46,7 +48,7 @@ pub(super) fn place_all(partitioner: &Partitioner, keys: Keys, count: u16) -> Ve
 
 /// Creates a router over as many ranges as the boundaries make.
 pub(super) fn router(boundaries: &[i64]) -> PartitionRouter {
-    PartitionRouter::new(by_range(boundaries, range_count(boundaries)))
+    PartitionRouter::new(by_range(boundaries))
 }
 
 /// Returns the node that `router` gives for `key`.

@@ -14,13 +14,13 @@ pub(super) fn new_scheme(thresholds: Thresholds) -> DynamicPartitionScheme {
 /// Returns all partitions, in the order of their ranges. A report shows only those around `key`.
 pub(super) fn snapshot(scheme: &DynamicPartitionScheme, key: i64) -> Ranges {
     let mut all = Vec::new();
-    for partition in DynamicPartitionScheme::partitions(scheme) {
+    for partition in &scheme.partitions {
         all.push(RangePartition {
             id: partition.id,
             start: partition.range_start,
             end: partition.range_end,
             size: partition.size as u64,
-            node: partition.node,
+            node: partition.node.clone(),
         });
     }
 
@@ -28,20 +28,27 @@ pub(super) fn snapshot(scheme: &DynamicPartitionScheme, key: i64) -> Ranges {
     Ranges { all, key }
 }
 
-/// Returns the ID of the last partition that starts at or before `key`, or else `u32::MAX`. This
-/// avoids `partition_for`, which may be missing.
+/// Returns the ID of the last partition that starts at or before `key`, or else `u32::MAX`.
 fn id_of(scheme: &DynamicPartitionScheme, key: i64) -> u32 {
-    let found = DynamicPartitionScheme::partitions(scheme)
-        .into_iter()
+    let found = scheme
+        .partitions
+        .iter()
         .filter(|range| range.range_start <= key)
         .max_by_key(|range| (range.range_start, range.range_end, range.id));
     found.map_or(u32::MAX, |range| range.id)
 }
 
+/// Writes the size of partition `id` into its field, as the test of the course text does.
+fn set_size(scheme: &mut DynamicPartitionScheme, id: u32, size: usize) {
+    if let Some(partition) = scheme.partitions.iter_mut().find(|partition| partition.id == id) {
+        partition.size = size;
+    }
+}
+
 /// Sets the size of the partition of `key`.
 pub(super) fn resize(scheme: &mut DynamicPartitionScheme, key: i64, size: u64) -> Ranges {
     let id = id_of(scheme, key);
-    DynamicPartitionScheme::set_size(scheme, id, size as usize);
+    set_size(scheme, id, size as usize);
     snapshot(scheme, key)
 }
 
@@ -59,34 +66,14 @@ pub(super) fn merge(scheme: &mut DynamicPartitionScheme, key: i64) -> (bool, Ran
     (has_merged, snapshot(scheme, key))
 }
 
-/// Calls `partition_for` on `key`.
-pub(super) fn locate(scheme: &DynamicPartitionScheme, key: i64) -> (u32, Ranges) {
-    let id = DynamicPartitionScheme::partition_for(scheme, key);
-    (id, snapshot(scheme, key))
-}
-
 /// Makes the partition of `key` oversized and splits it, a number of `times` or until it refuses.
 pub(super) fn split_repeatedly(scheme: &mut DynamicPartitionScheme, key: i64, times: u8) -> Ranges {
     for _ in 0..times {
         let id = id_of(scheme, key);
-        DynamicPartitionScheme::set_size(scheme, id, OVERSIZED as usize);
+        set_size(scheme, id, OVERSIZED as usize);
         if DynamicPartitionScheme::maybe_split(scheme, id).is_none() {
             break;
         }
     }
     snapshot(scheme, key)
-}
-
-/// Calls `partition_for` on the first key of each range, and on the key before it. Returns each of
-/// these keys with its result. The key before `i64::MIN` is `i64::MAX`.
-pub(super) fn locate_edges(scheme: &DynamicPartitionScheme) -> (Vec<(i64, u32)>, Ranges) {
-    let ranges = snapshot(scheme, 0);
-
-    let mut located = Vec::new();
-    for range in &ranges.all {
-        for key in [range.start.wrapping_sub(1), range.start] {
-            located.push((key, DynamicPartitionScheme::partition_for(scheme, key)));
-        }
-    }
-    (located, ranges)
 }

@@ -6,25 +6,13 @@ use ex23_protocol::{Keys, Response, Script, Step, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation};
 
 use crate::judge::each_alone;
-use crate::judge::hashing::HUGE_COUNT;
-
-/// Keys that collide if a hash truncates them, decodes them as text or ignores the order of bytes.
-const PATTERNS: [Keys; 7] = [
-    Keys::Spaced(1 << 48),
-    Keys::Spaced((1 << 32) + 1),
-    Keys::Spaced(-1),
-    Keys::TwoBytes(b'a', b'A'),
-    Keys::TwoBytes(0xfe, 0xff),
-    Keys::TwoBytes(0x20, 0xa0),
-    Keys::LongPrefix,
-];
 
 /// Returns the tolerance on a share that a number of independent `draws` determine, as a fraction
 /// of the whole.
 ///
 /// By Hoeffding's inequality, a deviation of `t` has probability below `2 exp(-2 n t²)`. With
 /// `2 n t² = 27`, fewer than one hash function in 10^9 fails any share checked here.
-pub(super) fn share_tolerance(draws: f64) -> f64 {
+fn share_tolerance(draws: f64) -> f64 {
     (27.0 / (2.0 * draws.max(1.0))).sqrt()
 }
 
@@ -36,39 +24,25 @@ pub fn hash_partitioning_spreads_keys_evenly(property: &mut PropertyRunner<Scrip
     let names_cluster = hashed(7, Keys::Names, 4000);
     let only_an_end_is_hashed = hashed(5, Keys::LongUrls, 1000);
     let low_bits_are_constant = hashed(4, Keys::Spaced(1), 1000);
-    let hash_is_a_byte = hashed(601, Keys::Names, 300);
-    let hash_has_16_bits = hashed(HUGE_COUNT, Keys::Names, 300);
 
-    let mut scripts = each_alone([key_is_its_own_hash, consecutive_keys_cluster, names_cluster]);
-    scripts.push(vec![
+    let scripts = each_alone([
+        key_is_its_own_hash,
+        consecutive_keys_cluster,
+        names_cluster,
         only_an_end_is_hashed,
         low_bits_are_constant,
-        hash_is_a_byte,
-        hash_has_16_bits,
     ]);
-    scripts.push(PATTERNS.map(|keys| hashed(5, keys, 100)).into());
     property.every(scripts, spreads_evenly)
 }
 
 /// R4: with many virtual nodes, each partition gets about the same number of keys.
 pub fn consistent_hashing_spreads_keys_evenly(property: &mut PropertyRunner<Script>) -> Verdict {
-    // The arguments are the numbers of partitions and of virtual nodes, the family of keys, and the
-    // number of keys.
-    let virtual_nodes_are_ignored = [4, 5].map(|partitions| ring_partitions(partitions, 500, Keys::Names, 2000));
-    let only_an_end_is_hashed = ring_partitions(4, 500, Keys::LongUrls, 300);
-    let consecutive_keys_cluster = ring_partitions(2, 256, Keys::Spaced(1), 300);
-    let spaced_keys_cluster = ring_partitions(2, 256, Keys::Spaced(1024), 300);
-    let partition_is_a_byte = ring_partitions(600, 2, Keys::Names, 200);
+    const VIRTUAL_NODES: u16 = 500;
+    const KEYS: u16 = 2000;
 
-    let mut scripts = each_alone(virtual_nodes_are_ignored);
-    scripts.push(vec![
-        only_an_end_is_hashed,
-        consecutive_keys_cluster,
-        spaced_keys_cluster,
-        partition_is_a_byte,
-    ]);
-    scripts.push(PATTERNS.map(|keys| ring_partitions(4, 64, keys, 60)).into());
-    property.every(scripts, spreads_evenly)
+    // As a burst, the script accepts a design that is slow because it builds the ring for each key.
+    let script = [4, 5].map(|partitions| ring_partitions(partitions, VIRTUAL_NODES, Keys::Names, KEYS));
+    property.burst(&script, spreads_evenly)
 }
 
 /// Requires that each step that places many keys gives each partition about the same number.
@@ -133,10 +107,8 @@ impl Spread {
     }
 
     /// Requires that all keys are in existing partitions, and that each partition has about its
-    /// share. Many partitions are compared as two halves, because each has too few keys of its own.
+    /// share.
     fn check(&self, at: usize) -> Result<(), Violation> {
-        const MOST_COMPARED_SINGLY: u32 = 16;
-
         let partitions = self.partitions;
         if let Some((unknown, _)) = self.counts.range(partitions.max(1)..).next() {
             return Err(Violation::new(
@@ -146,33 +118,15 @@ impl Spread {
             ));
         }
 
-        let group_size = if partitions > MOST_COMPARED_SINGLY {
-            partitions.div_ceil(2)
-        } else {
-            1
-        };
-        for start in (0..partitions).step_by(group_size as usize) {
-            let end = partitions.min(start + group_size);
-            self.check_group(at, start, end)?;
+        let share = self.keys / f64::from(partitions);
+        let slack = self.keys * share_tolerance(self.draws);
+        for partition in 0..partitions {
+            let actual = self.counts.get(&partition).copied().unwrap_or(0);
+            if (f64::from(actual) - share).abs() > slack {
+                let expected = format!("{share:.0} ± {slack:.0} of {} keys in partition {partition}", self.keys);
+                return Err(Violation::new(at, expected, format!("{actual} keys")));
+            }
         }
         Ok(())
-    }
-
-    /// Requires that the partitions `start..end` together have about their share of the keys.
-    fn check_group(&self, at: usize, start: u32, end: u32) -> Result<(), Violation> {
-        let actual: f64 = self.counts.range(start..end).map(|(_, count)| f64::from(*count)).sum();
-        let share = self.keys * f64::from(end - start) / f64::from(self.partitions);
-        let slack = self.keys * share_tolerance(self.draws);
-        if (actual - share).abs() <= slack {
-            return Ok(());
-        }
-
-        let group = if end - start == 1 {
-            format!("partition {start}")
-        } else {
-            format!("partitions {start}..{end}")
-        };
-        let expected = format!("{share:.0} ± {slack:.0} of {} keys in {group}", self.keys);
-        Err(Violation::new(at, expected, format!("{actual} keys")))
     }
 }

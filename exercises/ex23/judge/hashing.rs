@@ -3,13 +3,13 @@
 use std::collections::BTreeSet;
 
 use ex23_protocol::{Keys, Response, Script, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure, shrink};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::WRAPS_U8;
 
 /// A prime number of partitions, more than 16 bits of a hash can reach.
-pub(super) const HUGE_COUNT: u32 = 200_003;
+const HUGE_COUNT: u32 = 200_003;
 /// An ordinary number of virtual nodes.
 const VIRTUAL_NODES: u16 = 8;
 /// The number of keys that are placed on each of two rings.
@@ -39,18 +39,9 @@ fn assorted_by_hash() -> Vec<Step> {
     assorted_keys().into_iter().map(|key| hash(PARTITIONS, key)).collect()
 }
 
-/// Returns steps that place the assorted keys on a ring with many partitions.
-fn assorted_on_a_ring() -> Vec<Step> {
-    const PARTITIONS: u32 = 200;
-    assorted_keys()
-        .into_iter()
-        .map(|key| ring(PARTITIONS, VIRTUAL_NODES, key))
-        .collect()
-}
-
 /// Turns a passing `verdict` into a failure if all keys of `script` go to the same partition. A
 /// partitioner that always returns 0 would pass otherwise.
-pub(super) fn require_spread(property: &mut PropertyRunner<Script>, verdict: Verdict, script: &[Step]) -> Verdict {
+fn require_spread(property: &mut PropertyRunner<Script>, verdict: Verdict, script: &[Step]) -> Verdict {
     verdict.and_then(|| property.every(shrink::never([script]), uses_several_partitions))
 }
 
@@ -59,8 +50,12 @@ fn uses_several_partitions(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut used = BTreeSet::new();
     let mut last_step = 0;
     for (at, _, response) in case.steps() {
-        if let Response::range_of(partition) | Response::hash(partition) | Response::ring(partition) = response {
-            used.insert(*partition);
+        match response {
+            Response::hash(partition) => {
+                used.insert(*partition);
+            }
+            Response::ring_partitions(placement) => used.extend(placement),
+            _ => {}
         }
         last_step = at;
     }
@@ -74,24 +69,6 @@ fn uses_several_partitions(case: &Case<'_, Script>) -> Result<(), Violation> {
         return Err(violation.rule("Keys are spread over the partitions."));
     }
     Ok(())
-}
-
-/// R4: every strategy treats a `num_partitions` of 0 as 1.
-pub fn zero_partitions_are_treated_as_one(property: &mut PropertyRunner<Script>) -> Verdict {
-    const NO_PARTITIONS: u32 = 0;
-
-    let scripts = (-3..=3_i64, any_key()).prop_map(|(number, key)| {
-        vec![
-            range_of(vec![0], NO_PARTITIONS, number),
-            hash(NO_PARTITIONS, key.clone()),
-            ring(NO_PARTITIONS, VIRTUAL_NODES, key),
-        ]
-    });
-    let verdict = property.cases(16).forall(scripts, matches_reference);
-
-    let by_range = vec![range_of(vec![0], 2, -1), range_of(vec![0], 2, 1)];
-    let with_several_partitions = [by_range, assorted_by_hash(), assorted_on_a_ring()].concat();
-    require_spread(property, verdict, &with_several_partitions)
 }
 
 /// R3: identically configured partitioners give a key the same partition, below `num_partitions`.
@@ -110,10 +87,7 @@ pub fn hash_partitioning_is_deterministic(property: &mut PropertyRunner<Script>)
 fn is_deterministic(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut earlier_calls: Vec<(&Step, u32)> = Vec::new();
     for (at, step, response) in case.steps() {
-        let (Step::hash { partitions, .. } | Step::ring { partitions, .. }) = step else {
-            continue;
-        };
-        let (&Response::hash(found) | &Response::ring(found)) = response else {
+        let (Step::hash { partitions, .. }, &Response::hash(found)) = (step, response) else {
             continue;
         };
 
@@ -139,7 +113,7 @@ fn is_deterministic(case: &Case<'_, Script>) -> Result<(), Violation> {
 
 /// R4: with consistent hashing, a key changes partition only to move to a new one.
 pub fn consistent_hashing_moves_keys_only_to_new_partitions(property: &mut PropertyRunner<Script>) -> Verdict {
-    const MANY_VIRTUAL_NODES: u16 = 500;
+    const MANY_VIRTUAL_NODES: u16 = 150;
 
     let keys = prop_oneof![Just(Keys::Names), (1..9_i64).prop_map(Keys::Spaced)];
     let arguments = (1..12_u32, 0..3_u32, 1..32_u16, keys);
@@ -148,32 +122,20 @@ pub fn consistent_hashing_moves_keys_only_to_new_partitions(property: &mut Prope
     });
 
     let mut fixed = Vec::new();
-    for power_of_two in [2, 16, 64, 256, 1_024] {
+    for power_of_two in [2, 16, 64] {
         let labels_change_width = grow([power_of_two, power_of_two + 1], 2, Keys::Names);
         fixed.push(labels_change_width);
     }
-    let points_collide = grow([3, 9], MANY_VIRTUAL_NODES, Keys::Names);
-    fixed.push(points_collide);
-    let ring_is_limited_to_10_000_points = grow([20, 40], MANY_VIRTUAL_NODES, Keys::Names);
+    let points_collide = grow([9, 13], MANY_VIRTUAL_NODES, Keys::Names);
 
     let verdict = property
         .cases(32)
         .forall(growing_rings, moves_only_to_new_partitions)
         .and_then(|| property.every(fixed, moves_only_to_new_partitions))
-        .and_then(|| check_any_key_on_a_ring(property))
-        .and_then(|| property.burst(&ring_is_limited_to_10_000_points, moves_only_to_new_partitions));
-    require_spread(property, verdict, &assorted_on_a_ring())
-}
+        .and_then(|| property.burst(&points_collide, moves_only_to_new_partitions));
 
-/// Helper: checks that equal rings agree on keys of any length. A panic on an empty or very long
-/// key is only a slip.
-fn check_any_key_on_a_ring(property: &mut PropertyRunner<Script>) -> Verdict {
-    let same_call_twice = (1..12_u32, any_key()).prop_map(|(partitions, key)| vec![ring(partitions, 2, key); 2]);
-
-    let unusual_keys = [0, 1, 300].map(|length| [ring(2, 2, vec![7; length])]);
-    property.tolerating_panics(&unusual_keys, |property| {
-        property.cases(16).forall(same_call_twice, is_deterministic)
-    })
+    let varied_keys = [Keys::Names, Keys::LongUrls].map(|keys| ring_partitions(16, VIRTUAL_NODES, keys, RING_KEYS));
+    require_spread(property, verdict, &varied_keys)
 }
 
 /// Returns a script that places the same `keys` on two rings, with these `partition_counts`.

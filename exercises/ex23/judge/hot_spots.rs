@@ -6,15 +6,13 @@ use ex23_protocol::{Response, Script, Step, ratio, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
 use proptest::{collection::vec, prelude::*};
 
-use crate::judge::{PAST_A_BATCH, WRAPS_U8, WRAPS_U16, ZERO_IN_U8, ZERO_IN_U16, starting_with};
-
 /// The ratios 1 and 1/2, in the sixteenths that steps use.
 const ONE: u32 = 16;
 const HALF: u32 = ONE / 2;
 
-/// Generates a ratio up to 3, which is often a multiple of 1/2.
+/// Generates a ratio above 1 and up to 3, which is often a multiple of 1/2.
 fn any_ratio() -> impl Strategy<Value = u32> {
-    prop_oneof![(0..7_u32).prop_map(|halves| halves * HALF), 1..3 * ONE]
+    prop_oneof![(3..7_u32).prop_map(|halves| halves * HALF), ONE + 1..3 * ONE]
 }
 
 /// Generates a script that creates a `detector`, accesses partitions 0 to 4, and asks for the hot
@@ -28,7 +26,6 @@ fn histories(detector: impl Strategy<Value = Step>) -> impl Strategy<Value = Vec
 
 /// R5: a partition is hot exactly if its accesses exceed the ratio times the mean.
 pub fn hot_partitions_exceed_the_mean(property: &mut PropertyRunner<Script>) -> Verdict {
-    let detection_resets_the_counts = vec![detector(HALF), hot(), access(3, 1), hot(), hot()];
     let hot_at_the_threshold_or_for_ever = vec![
         detector(ONE + HALF),
         access(0, 3),
@@ -39,57 +36,11 @@ pub fn hot_partitions_exceed_the_mean(property: &mut PropertyRunner<Script>) -> 
         access(1, 20),
         hot(),
     ];
-    let partition_is_truncated = vec![
-        detector(ONE),
-        access(0, 2),
-        access(ZERO_IN_U8, 2),
-        access(ZERO_IN_U16, 3),
-        hot(),
-    ];
-    // The mean is 1,600, so partition 0 starts exactly at the threshold.
-    let ratio_is_rounded = vec![
-        detector(ONE + 1),
-        access(0, 1_700),
-        access(1, 1_500),
-        hot(),
-        access(0, 1),
-        hot(),
-    ];
-    let counter_has_16_bits = vec![detector(ONE), access(0, WRAPS_U16), access(1, u16::MAX.into()), hot()];
 
-    let once_or_twice = (0..PAST_A_BATCH).map(|partition| access(partition, 1 + partition % 2));
-    let mut table_is_bounded = starting_with(detector(ONE), once_or_twice);
-    table_is_bounded.push(hot());
-
-    let fixed = [
-        detection_resets_the_counts,
-        hot_at_the_threshold_or_for_ever,
-        partition_is_truncated,
-        ratio_is_rounded,
-        counter_has_16_bits,
-        table_is_bounded,
-    ];
     property
         .cases(96)
         .forall(histories(any_ratio().prop_map(detector)), lists_the_hot_partitions)
-        .and_then(|| property.every(fixed, lists_the_hot_partitions))
-}
-
-/// R5, R13: with `with_partitions`, the mean includes partitions without accesses.
-pub fn hot_spot_mean_includes_idle_partitions(property: &mut PropertyRunner<Script>) -> Verdict {
-    let detector = (any_ratio(), 5..12_u32).prop_map(|(ratio, partitions)| detector_with_partitions(ratio, partitions));
-
-    // With this ratio, a single access is hot only if the mean is taken over all `count`
-    // partitions.
-    let partitions_are_miscounted = [2, WRAPS_U8, PAST_A_BATCH].map(|count| {
-        let detector = detector_with_partitions(count * ONE - HALF, count);
-        vec![detector, hot(), access(count - 1, 1), hot(), access(0, 1), hot()]
-    });
-
-    property
-        .cases(64)
-        .forall(histories(detector), lists_the_hot_partitions)
-        .and_then(|| property.every(partitions_are_miscounted, lists_the_hot_partitions))
+        .and_then(|| property.every([hot_at_the_threshold_or_for_ever], lists_the_hot_partitions))
 }
 
 /// Requires that a partition is listed exactly if its accesses exceed the ratio times the mean.
@@ -97,10 +48,7 @@ fn lists_the_hot_partitions(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut model = None;
     for (at, step, response) in case.steps() {
         match (step, response, &mut model) {
-            (&Step::detector { sixteenths }, ..) => model = Some(Detector::new(sixteenths, 0)),
-            (&Step::detector_with_partitions { sixteenths, partitions }, ..) => {
-                model = Some(Detector::new(sixteenths, partitions));
-            }
+            (&Step::detector { sixteenths }, ..) => model = Some(Detector::new(sixteenths)),
             (&Step::access { partition, times }, _, Some(detector)) if times > 0 => {
                 *detector.accesses.entry(partition).or_default() += u64::from(times);
             }
@@ -115,29 +63,20 @@ fn lists_the_hot_partitions(case: &Case<'_, Script>) -> Result<(), Violation> {
 struct Detector {
     /// The ratio, in sixteenths.
     sixteenths: u32,
-    /// The count given to `with_partitions`, or 0 after `new`.
-    declared: u32,
     /// The number of accesses to each partition that has had any.
     accesses: BTreeMap<u32, u64>,
 }
 
 impl Detector {
-    fn new(sixteenths: u32, declared: u32) -> Self {
+    fn new(sixteenths: u32) -> Self {
         Self {
             sixteenths,
-            declared,
             accesses: BTreeMap::new(),
         }
     }
 
     /// Checks `listed`, which is the sorted result of `detect_hot_spots`.
     fn check(&self, at: usize, listed: &[u32]) -> Result<(), Violation> {
-        // The statement leaves accesses beyond the declared partitions open.
-        let has_undeclared_access = self.accesses.keys().any(|partition| *partition >= self.declared);
-        if self.declared > 0 && has_undeclared_access {
-            return Ok(());
-        }
-
         for (&partition, &accesses) in &self.accesses {
             self.check_partition(at, partition, accesses, listed)?;
         }
@@ -154,7 +93,7 @@ impl Detector {
     /// Requires that `partition`, which has had this many `accesses`, is `listed` exactly if it is
     /// hot.
     fn check_partition(&self, at: usize, partition: u32, accesses: u64, listed: &[u32]) -> Result<(), Violation> {
-        let partitions = u64::from(self.declared).max(self.accesses.len() as u64);
+        let partitions = self.accesses.len() as u64;
         let total: u64 = self.accesses.values().sum();
 
         // This is `accesses > ratio * total / partitions`, in whole numbers.

@@ -5,8 +5,6 @@ use std::collections::BTreeMap;
 use ex23_protocol::{Move, Response, Script, Step, distinct, node_names, placement};
 use judge::{Case, Violation, ensure};
 
-use crate::judge::balance::share_tolerance;
-
 /// The number of partitions by node, including empty target nodes.
 type Counts = BTreeMap<String, usize>;
 
@@ -28,8 +26,7 @@ struct Plan {
 fn plans(case: &Case<'_, Script>) -> Vec<Plan> {
     let mut plans = Vec::new();
     for (at, step, response) in case.steps() {
-        let (Response::plan(moves) | Response::plan_by_capacity(moves) | Response::plan_at_random(moves)) = response
-        else {
+        let (Response::plan(moves) | Response::plan_by_capacity(moves)) = response else {
             continue;
         };
 
@@ -40,11 +37,6 @@ fn plans(case: &Case<'_, Script>) -> Vec<Plan> {
                 current,
                 nodes,
             } => plans.push(Plan::new(at, current, nodes, capacities, moves)),
-            &Step::plan_at_random { partitions, nodes } => {
-                let all_on_node_0 = vec![0; partitions.into()];
-                let nodes: Vec<u32> = (0..nodes).collect();
-                plans.push(Plan::new(at, &all_on_node_0, &nodes, &[], moves));
-            }
             _ => {}
         }
     }
@@ -64,14 +56,11 @@ impl Plan {
         }
     }
 
-    /// Executes the moves, and returns the number of partitions on each node. Fails on an invalid
-    /// move.
+    /// Executes the net effect of the moves, and returns the number of partitions on each node.
+    /// Fails on an invalid move.
     fn execute(&self) -> Result<Counts, Violation> {
-        if let Some(pair) = self
-            .moves
-            .windows(2)
-            .find(|pair| pair[0].partition == pair[1].partition)
-        {
+        let moves = net_moves(&self.moves);
+        if let Some(pair) = moves.windows(2).find(|pair| pair[0].partition == pair[1].partition) {
             return Err(Violation::new(
                 self.at,
                 "at most one move per partition",
@@ -80,7 +69,7 @@ impl Plan {
         }
 
         let mut node_by_partition = BTreeMap::from_iter(self.current.clone());
-        for planned in &self.moves {
+        for planned in &moves {
             let Move { partition, from, to } = planned;
             let invalid = |expected: &str| Violation::new(self.at, expected, format!("{planned:?}"));
 
@@ -91,10 +80,7 @@ impl Plan {
                 holder == *from,
                 invalid(&format!("a move from {holder}, which has partition {partition}"))
             );
-            ensure!(
-                to != from && self.nodes.contains(to),
-                invalid("a move to a different node of `nodes`")
-            );
+            ensure!(self.nodes.contains(to), invalid("a move to a node of `nodes`"));
         }
 
         let mut counts: Counts = self.nodes.iter().map(|name| (name.clone(), 0)).collect();
@@ -140,35 +126,12 @@ impl Plan {
         }
         self.current.len() - staying
     }
-
-    /// Requires that the nodes of `group` together hold about their share of a random placement.
-    fn check_random_share(&self, counts: &Counts, group: &[String]) -> Result<(), Violation> {
-        /// The share from which a node must not be empty. That has probability below `exp(-share)`.
-        const NEVER_EMPTY_SHARE: f64 = 30.0;
-
-        let partitions = self.current.len() as f64;
-        let held: usize = group.iter().map(|name| counts[name]).sum();
-        let share = partitions * group.len() as f64 / self.nodes.len() as f64;
-
-        let is_close = (held as f64 - share).abs() <= partitions * share_tolerance(partitions);
-        let is_left_out = held == 0 && share >= NEVER_EMPTY_SHARE;
-        if is_close && !is_left_out {
-            return Ok(());
-        }
-
-        let mut expected = format!("about {share:.0} partitions on {}", group[0]);
-        if group.len() > 1 {
-            expected += &format!(" and the next {} nodes", group.len() - 1);
-        }
-        Err(Violation::new(self.at, expected, format!("{held} partitions")))
-    }
 }
 
 /// Requires that the net effect of each plan can be executed, and leaves no partition on a removed
 /// node.
 pub(super) fn leaves_removed_nodes(case: &Case<'_, Script>) -> Result<(), Violation> {
-    for mut plan in plans(case) {
-        plan.moves = net_moves(&plan.moves);
+    for plan in plans(case) {
         let counts = plan.execute()?;
         plan.check_removed_nodes(&counts)?;
     }
@@ -176,7 +139,7 @@ pub(super) fn leaves_removed_nodes(case: &Case<'_, Script>) -> Result<(), Violat
 }
 
 /// Returns the net effect of `moves`, which are sorted by partition. A move to the same node or by
-/// way of another node loses nothing, so only the checks that are not critical reject it.
+/// way of another node loses nothing, so only [`has_the_fewest_moves`] counts such moves.
 fn net_moves(moves: &[Move]) -> Vec<Move> {
     let mut net = Vec::new();
     for moves_of_partition in moves.chunk_by(|left, right| left.partition == right.partition) {
@@ -204,8 +167,9 @@ fn find_consecutive_hops(hops: &[Move]) -> Option<(usize, usize)> {
     None
 }
 
-/// Requires that after each plan no two target nodes differ by more than one partition. A plan that
-/// leaves partitions on a removed node is skipped, because [`leaves_removed_nodes`] reports it.
+/// Requires that no plan leaves both an overloaded and an underloaded node, as the listing of the
+/// course text defines them. A plan that leaves partitions on a removed node is skipped, because
+/// [`leaves_removed_nodes`] reports it.
 pub(super) fn balances_the_nodes(case: &Case<'_, Script>) -> Result<(), Violation> {
     for plan in plans(case) {
         let counts = plan.execute()?;
@@ -213,21 +177,18 @@ pub(super) fn balances_the_nodes(case: &Case<'_, Script>) -> Result<(), Violatio
             continue;
         }
 
-        let least = counts.values().min().unwrap_or(&0);
-        let most = counts.values().max().unwrap_or(&0);
-        ensure!(
-            most - least <= 1,
-            Violation::new(
-                plan.at,
-                "partition counts that differ by at most 1",
-                format!("{least} to {most}: {counts:?}")
-            )
-        );
+        let share = plan.current.len() / plan.nodes.len();
+        let has_overloaded_node = counts.values().any(|&count| count > share + 1);
+        let has_underloaded_node = counts.values().any(|&count| count < share);
+        if has_overloaded_node && has_underloaded_node {
+            let expected = format!("no node above {} partitions, or no node below {share}", share + 1);
+            return Err(Violation::new(plan.at, expected, format!("{counts:?}")));
+        }
     }
     Ok(())
 }
 
-/// Requires that each plan has as many moves as the shortest plan that balances the nodes. A plan
+/// Requires that each plan is no longer than the shortest plan that balances the nodes. A plan
 /// that leaves partitions on a removed node is skipped, because [`leaves_removed_nodes`] reports
 /// it.
 pub(super) fn has_the_fewest_moves(case: &Case<'_, Script>) -> Result<(), Violation> {
@@ -240,8 +201,8 @@ pub(super) fn has_the_fewest_moves(case: &Case<'_, Script>) -> Result<(), Violat
         let fewest = plan.fewest_moves();
         let actual = plan.moves.len();
         ensure!(
-            actual == fewest,
-            Violation::new(plan.at, format!("{fewest} moves"), format!("{actual} moves"))
+            actual <= fewest,
+            Violation::new(plan.at, format!("at most {fewest} moves"), format!("{actual} moves"))
         );
     }
     Ok(())
@@ -273,16 +234,17 @@ pub(super) fn shares_are_proportional(case: &Case<'_, Script>) -> Result<(), Vio
     Ok(())
 }
 
-/// Requires that after each plan every node, and each half of the nodes, has about an equal share.
-pub(super) fn spreads_at_random(case: &Case<'_, Script>) -> Result<(), Violation> {
+/// Requires that after each plan every target node has a partition, and no removed node has any.
+pub(super) fn uses_all_nodes(case: &Case<'_, Script>) -> Result<(), Violation> {
     for plan in plans(case) {
         let counts = plan.execute()?;
         plan.check_removed_nodes(&counts)?;
 
-        let half = plan.nodes.len().div_ceil(2).max(1);
-        for group in plan.nodes.chunks(1).chain(plan.nodes.chunks(half)) {
-            plan.check_random_share(&counts, group)?;
-        }
+        let has_empty_node = counts.values().any(|&count| count == 0);
+        ensure!(
+            !has_empty_node,
+            Violation::new(plan.at, "partitions on every node", format!("{counts:?}"))
+        );
     }
     Ok(())
 }

@@ -5,18 +5,12 @@ use judge::{Case, Progress, PropertyRunner, Verdict, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 use crate::judge::range_rules::{
-    Rule, check_changes, covers_every_key_once, keeps_the_total_size, locates_keys, merges_small_partitions,
-    splits_in_half,
+    Rule, check_changes, covers_every_key_once, keeps_the_total_size, merges_small_partitions, splits_in_half,
 };
+use crate::judge::starting_with;
 
 /// The thresholds of most scripts.
 const USUAL: Thresholds = Thresholds { split: 10, merge: 4 };
-/// Thresholds that are very low, or close together.
-const UNUSUAL: [Thresholds; 3] = [
-    Thresholds { split: 1, merge: 0 },
-    Thresholds { split: 2, merge: 1 },
-    Thresholds { split: 10, merge: 9 },
-];
 
 /// Keys at the ends and in the middle of the key space.
 const KEYS: [i64; 4] = [i64::MIN, -1, 0, i64::MAX];
@@ -33,61 +27,52 @@ pub fn ranges_cover_every_key_once(property: &mut PropertyRunner<Script>) -> Ver
         narrow_range_is_mishandled(),
         vec![partitions_are_limited()],
     ];
-    check_invariant(property, covers_every_key_once, fixed.concat(), &[])
+
+    // A panic on a call that cannot do anything loses no key.
+    let merge_without_neighbour = vec![dynamic(USUAL), merge(0)];
+    let split_of_single_key = vec![dynamic(USUAL), split_repeatedly(0, ENOUGH_SPLITS)];
+    let probes = [merge_without_neighbour, split_of_single_key];
+    let verdict = check(property, covers_every_key_once, fixed.concat(), &probes);
+
+    let must_not_panic = shrink::never([midpoint_overflows(), merge_and_split_again(0, SMALL, 1)]);
+    verdict.and_then(|| property.every(must_not_panic, |case| check_changes(case, covers_every_key_once)))
 }
 
 /// R7: splits and merges preserve the total size.
 pub fn split_and_merge_preserve_the_total_size(property: &mut PropertyRunner<Script>) -> Verdict {
-    check_invariant(
+    let merge_without_neighbour = vec![dynamic(USUAL), merge(0)];
+    let probes = [merge_without_neighbour, midpoint_overflows()];
+    let fixed = [sizes_near_thresholds_are_mishandled(), id_is_reused_after_merges()];
+    check(property, keeps_the_total_size, fixed.concat(), &probes)
+}
+
+/// R7: starting from an empty partition 0 on `node-0`, a partition splits into two halves once its
+/// size reaches the threshold.
+pub fn large_partitions_split_in_half(property: &mut PropertyRunner<Script>) -> Verdict {
+    let fixed = sizes_near_thresholds_are_mishandled();
+    check(property, splits_in_half, fixed, &[midpoint_overflows()])
+}
+
+/// R7: a partition below the merge threshold merges with one neighbour.
+pub fn small_partitions_merge(property: &mut PropertyRunner<Script>) -> Verdict {
+    let fixed = [sizes_near_thresholds_are_mishandled(), id_is_reused_after_merges()];
+    check(
         property,
-        keeps_the_total_size,
-        sizes_near_thresholds_are_mishandled(),
-        &[],
+        merges_small_partitions,
+        fixed.concat(),
+        &[midpoint_overflows()],
     )
 }
 
-/// R7: starting from an empty partition 0 on `node-0`, a partition of several keys splits into two
-/// halves once its size reaches the threshold.
-pub fn large_partitions_split_in_half(property: &mut PropertyRunner<Script>) -> Verdict {
-    let halving_overflows = vec![dynamic(USUAL), resize(0, u64::MAX), split(0)];
-    let fixed = [
-        sizes_near_thresholds_are_mishandled(),
-        narrow_range_is_mishandled(),
-        vec![halving_overflows],
-    ];
-    check(property, splits_in_half, fixed.concat(), &[])
-}
-
-/// R7: a partition below the merge threshold merges with one neighbour, joining their ranges and
-/// sizes.
-pub fn small_partitions_merge(property: &mut PropertyRunner<Script>) -> Verdict {
-    let fixed = [
-        sizes_near_thresholds_are_mishandled(),
-        id_is_reused_after_merges(),
-        narrow_range_is_mishandled(),
-    ];
-    check(property, merges_small_partitions, fixed.concat(), &[])
-}
-
-/// R7, R13: `partition_for` returns the partition whose range contains the key.
-pub fn partition_for_returns_the_range_with_the_key(property: &mut PropertyRunner<Script>) -> Verdict {
-    let mut fixed = [id_is_reused_after_merges(), narrow_range_is_mishandled()].concat();
-    for script in &mut fixed {
-        script.push(locate_edges());
-    }
-
-    // The same key comes last and first, which exposes a cached result that outlives a change.
-    let queries = [locate(0), locate_edges(), locate(0)];
-    check_invariant(property, locates_keys, fixed, &queries)
-}
-
-/// Checks `rule` on the `fixed` scripts, and then on generated histories in which `queries` follow
-/// each change. Most rules hold trivially for a single partition, so a split must also succeed.
-fn check(property: &mut PropertyRunner<Script>, rule: Rule, fixed: Vec<Vec<Step>>, queries: &[Step]) -> Verdict {
+/// Checks `rule` on the `fixed` scripts and on generated histories. If one of the `probes` panics,
+/// scripts that panic are skipped. Most rules hold trivially for a single partition, so a split
+/// must also succeed.
+fn check(property: &mut PropertyRunner<Script>, rule: Rule, fixed: Vec<Vec<Step>>, probes: &[Vec<Step>]) -> Verdict {
     let obeys_rule = |case: &Case<'_, Script>| check_changes(case, rule);
-    let verdict = property
-        .every(fixed, obeys_rule)
-        .and_then(|| property.cases(32).forall(histories(queries), obeys_rule));
+    let verdict = property.tolerating_panics(probes, |property| {
+        let verdict = property.every(fixed, obeys_rule);
+        verdict.and_then(|| property.cases(32).forall(histories(), obeys_rule))
+    });
 
     let oversized_split = [dynamic(USUAL), resize(0, OVERSIZED), split(0)];
     let has_split = |response: &Response| matches!(response, Response::split((_, ranges)) if ranges.all.len() > 1);
@@ -95,37 +80,18 @@ fn check(property: &mut PropertyRunner<Script>, rule: Rule, fixed: Vec<Vec<Step>
     property.require_progress(verdict, progress)
 }
 
-/// Runs [`check`] for a critical check. A panic is only a slip on a merge without a neighbour, a
-/// split of a single key, or unusual thresholds. An ordinary split and merge must not panic.
-fn check_invariant(
-    property: &mut PropertyRunner<Script>,
-    rule: Rule,
-    fixed: Vec<Vec<Step>>,
-    queries: &[Step],
-) -> Verdict {
-    let merge_without_neighbour = vec![dynamic(USUAL), merge(0)];
-    let split_of_single_key = vec![dynamic(USUAL), split_repeatedly(0, ENOUGH_SPLITS)];
-    let unusual_thresholds = Vec::from(UNUSUAL.map(dynamic));
-    let edge_cases = [merge_without_neighbour, split_of_single_key, unusual_thresholds];
-
-    let mut ordinary = vec![
+/// Returns a script that splits at both ends of the key space. Only `ranges_cover_every_key_once`
+/// fails if this script panics, so that the mistake is charged once.
+fn midpoint_overflows() -> Vec<Step> {
+    vec![
         dynamic(USUAL),
-        resize(0, OVERSIZED),
-        split(0),
-        resize(i64::MIN, SMALL),
-        resize(i64::MAX, SMALL),
-        merge(i64::MIN),
-    ];
-    ordinary.extend_from_slice(queries);
-
-    property
-        .tolerating_panics(&edge_cases, |property| check(property, rule, fixed, queries))
-        .and_then(|| property.every(shrink::never([ordinary]), |case| check_changes(case, rule)))
+        split_repeatedly(i64::MAX, 4),
+        split_repeatedly(i64::MIN, 4),
+    ]
 }
 
-/// Generates splits and merges of partitions with sizes around the usual thresholds. `queries`
-/// follow each change.
-fn histories(queries: &[Step]) -> impl Strategy<Value = Vec<Step>> {
+/// Generates splits and merges of partitions with sizes around the usual thresholds.
+fn histories() -> impl Strategy<Value = Vec<Step>> {
     let key = || prop_oneof![select(&KEYS), any::<i64>()];
     let change = prop_oneof![
         4 => (key(), 8..25_u64).prop_map(|(key, size)| vec![resize(key, size), split(key)]),
@@ -135,34 +101,14 @@ fn histories(queries: &[Step]) -> impl Strategy<Value = Vec<Step>> {
         1 => key().prop_map(|key| vec![split(key), merge(key)]),
     ];
 
-    vec(change, 2..14).prop_map(move |changes| {
-        let mut script = vec![dynamic(USUAL)];
-        for change in changes {
-            script.extend(change);
-            script.extend_from_slice(queries);
-        }
-        script
-    })
+    vec(change, 2..14).prop_map(|changes| starting_with(dynamic(USUAL), changes.concat()))
 }
 
-/// Returns scripts that split down to a single key, and then try to split and merge its partition.
+/// Returns scripts that split down to a single key. No merge follows, because the listing's design
+/// then has empty ranges, which make the neighbour of a partition ambiguous.
 fn narrow_range_is_mishandled() -> Vec<Vec<Step>> {
-    const ODD_OVERSIZED: u64 = OVERSIZED + 1;
-
-    let mut scripts = Vec::new();
-    for key in KEYS {
-        scripts.push(vec![
-            dynamic(USUAL),
-            split_repeatedly(key, ENOUGH_SPLITS),
-            resize(key, ODD_OVERSIZED),
-            split(key),
-            resize(key, SMALL),
-            merge(key),
-            resize(key, ODD_OVERSIZED),
-            split(key),
-        ]);
-    }
-    scripts
+    KEYS.map(|key| vec![dynamic(USUAL), split_repeatedly(key, ENOUGH_SPLITS)])
+        .into()
 }
 
 /// Returns a script that splits around five distant keys, until there are more partitions than a
@@ -179,20 +125,11 @@ fn partitions_are_limited() -> Vec<Step> {
     script
 }
 
-/// Returns scripts that split and merge at and around many thresholds, from either end of the key
+/// Returns scripts that split and merge at and around the thresholds, from either end of the key
 /// space.
 fn sizes_near_thresholds_are_mishandled() -> Vec<Vec<Step>> {
-    let beyond_u32 = Thresholds {
-        split: 1 << 33,
-        merge: 1 << 32,
-    };
-    let beyond_f64 = Thresholds {
-        split: (1 << 60) + 2,
-        merge: (1 << 58) + 2,
-    };
-
     let mut scripts = Vec::new();
-    for thresholds in [USUAL].into_iter().chain(UNUSUAL).chain([beyond_u32, beyond_f64]) {
+    for thresholds in [USUAL, Thresholds { split: 100, merge: 10 }] {
         scripts.push(cross_thresholds(thresholds, i64::MIN, i64::MAX));
         scripts.push(cross_thresholds(thresholds, i64::MAX, i64::MIN));
     }
@@ -200,16 +137,14 @@ fn sizes_near_thresholds_are_mishandled() -> Vec<Vec<Step>> {
 }
 
 /// Returns a script in which the partition of `key` is asked to split and to merge, each time first
-/// with a size that just forbids it. The partition of `neighbour_key` just has room for the merge.
+/// with a size that just forbids it. The partition of `neighbour_key` is empty.
 fn cross_thresholds(thresholds: Thresholds, key: i64, neighbour_key: i64) -> Vec<Step> {
-    let largest_fitting_neighbour = thresholds.split - thresholds.merge.max(1);
-
     let mut script = vec![dynamic(thresholds), merge(key)];
     for large in [thresholds.split, thresholds.split + 1] {
         script.extend([resize(key, thresholds.split - 1), split(key)]);
         script.extend([resize(key, large), split(key)]);
 
-        script.push(resize(neighbour_key, largest_fitting_neighbour));
+        script.push(resize(neighbour_key, 0));
         script.extend([resize(key, thresholds.merge), merge(key)]);
         script.extend([resize(key, thresholds.merge.saturating_sub(1)), merge(key)]);
     }

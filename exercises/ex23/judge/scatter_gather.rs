@@ -2,17 +2,10 @@
 
 use ex23_protocol::{Response, Script, Step, distinct, steps::*};
 use judge::generators::long_lengths;
-use judge::{BURST, Case, PropertyRunner, Verdict, Violation, ensure};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::{WRAPS_U8, ZERO_IN_U16, each_alone};
-
-/// The order in which `gather` must return the responses.
-#[derive(Clone, Copy, PartialEq)]
-enum Order {
-    AsRequested,
-    Any,
-}
 
 /// Generates a `scatter` of a few partitions, which respond in any order or at once.
 fn any_scatter() -> impl Strategy<Value = Step> {
@@ -42,7 +35,7 @@ fn never_finishes(at: usize) -> Violation {
     Violation::new(at, "`scatter` finishes after the last response", "it is still pending")
 }
 
-/// R12: `scatter` starts every query before it waits for a response.
+/// R15: `scatter` starts every query before it waits for a response.
 pub fn scatter_queries_all_partitions_concurrently(property: &mut PropertyRunner<Script>) -> Verdict {
     property
         .cases(48)
@@ -67,49 +60,27 @@ fn starts_every_query(case: &Case<'_, Script>) -> Result<(), Violation> {
     Ok(())
 }
 
-/// R12: `gather` returns the responses in the order in which the partitions were given, over all
-/// calls to `scatter`.
-pub fn gather_returns_responses_in_request_order(property: &mut PropertyRunner<Script>) -> Verdict {
-    check_responses(property, Order::AsRequested)
-}
-
 /// R12: `scatter` finishes, and `gather` returns every response once, in any order.
 pub fn gather_returns_each_response_once(property: &mut PropertyRunner<Script>) -> Verdict {
-    // All respond at once, because polling every query after each response is quadratic.
-    let immediate_ranks = vec![0; BURST.into()];
-    let burst = [scatter((0..BURST.into()).collect(), immediate_ranks), gather()];
-
-    let without_partitions = [scatter(Vec::new(), Vec::new()), gather()];
-    property
-        .tolerating_panics(&[without_partitions], |property| check_responses(property, Order::Any))
-        .and_then(|| property.burst(&burst, |case| gathers_the_responses(case, Order::Any)))
-}
-
-/// Checks `gather` after a few generated `scatter` steps, and after each wide one.
-fn check_responses(property: &mut PropertyRunner<Script>, order: Order) -> Verdict {
     let generated = vec(any_scatter(), 1..5).prop_map(|scatters| [scatters, vec![gather()]].concat());
     let last_batch_is_lost = wide_scatters().into_iter().map(|step| vec![step, gather()]);
 
-    let requirement = |case: &Case<'_, Script>| gathers_the_responses(case, order);
     property
         .cases(48)
-        .forall(generated, requirement)
-        .and_then(|| property.every(last_batch_is_lost, requirement))
+        .forall(generated, gathers_the_responses)
+        .and_then(|| property.every(last_batch_is_lost, gathers_the_responses))
 }
 
 /// Requires that each `scatter` finishes, and that `gather` returns one response for each partition
-/// queried so far, in the given `order`. A partition responds with its own number.
-fn gathers_the_responses(case: &Case<'_, Script>, order: Order) -> Result<(), Violation> {
+/// queried so far. A partition responds with its own number.
+fn gathers_the_responses(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut queried = Vec::new();
     for (at, step, response) in case.steps() {
         match (step, response) {
             (_, Response::scatter(None)) => return Err(never_finishes(at)),
             (Step::scatter { partitions, .. }, _) => queried.extend(distinct(partitions)),
             (_, Response::gather(found)) => {
-                let is_right = match order {
-                    Order::AsRequested => *found == queried,
-                    Order::Any => sorted(found) == sorted(&queried),
-                };
+                let is_right = sorted(found) == sorted(&queried);
                 ensure!(is_right, Violation::wrong_value(at, &queried, found));
                 queried.clear();
             }

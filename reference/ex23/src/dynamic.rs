@@ -18,7 +18,7 @@ pub struct DynamicPartition {
 /// Divides the `i64` key space into ranges that can split and merge.
 pub struct DynamicPartitionScheme {
     /// Sorted by range, with no gaps or overlaps.
-    pub(crate) partitions: Vec<DynamicPartition>,
+    pub partitions: Vec<DynamicPartition>,
     split_threshold: usize,
     merge_threshold: usize,
     /// The next unused ID. Using `partitions.len()` would produce duplicates after a merge.
@@ -42,29 +42,6 @@ impl DynamicPartitionScheme {
             split_threshold,
             merge_threshold,
             next_id: 1,
-        }
-    }
-
-    /// The partitions, in the order of their ranges.
-    #[must_use]
-    pub fn partitions(&self) -> Vec<DynamicPartition> {
-        self.partitions.clone()
-    }
-
-    /// Returns the ID of the partition that contains `key`.
-    #[must_use]
-    pub fn partition_for(&self, key: i64) -> u32 {
-        let behind = self
-            .partitions
-            .partition_point(|partition| partition.range_start <= key);
-        // The first range starts at `i64::MIN`, so `behind` is at least 1.
-        self.partitions[behind - 1].id
-    }
-
-    /// Records the size of a partition. Unknown IDs are ignored.
-    pub fn set_size(&mut self, partition_id: u32, size: usize) {
-        if let Some(at) = self.position(partition_id) {
-            self.partitions[at].size = size;
         }
     }
 

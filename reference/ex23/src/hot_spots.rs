@@ -6,8 +6,6 @@ use std::collections::BTreeMap;
 pub struct HotSpotDetector {
     accesses: BTreeMap<u32, u64>,
     threshold_ratio: f64,
-    /// The declared number of partitions, or 0 if unknown.
-    num_partitions: u32,
 }
 
 impl HotSpotDetector {
@@ -15,16 +13,9 @@ impl HotSpotDetector {
     /// access count. The mean covers only partitions that were accessed.
     #[must_use]
     pub fn new(threshold_ratio: f64) -> Self {
-        Self::with_partitions(threshold_ratio, 0)
-    }
-
-    /// Like [`new`](Self::new), but the mean also covers partitions with no accesses.
-    #[must_use]
-    pub fn with_partitions(threshold_ratio: f64, num_partitions: u32) -> Self {
         Self {
             accesses: BTreeMap::new(),
             threshold_ratio,
-            num_partitions,
         }
     }
 
@@ -37,7 +28,7 @@ impl HotSpotDetector {
     #[must_use]
     pub fn detect_hot_spots(&self) -> Vec<u32> {
         let total: u64 = self.accesses.values().sum();
-        let partitions = self.accesses.len().max(self.num_partitions as usize).max(1);
+        let partitions = self.accesses.len().max(1);
         let threshold = total as f64 / partitions as f64 * self.threshold_ratio;
         let hot = self.accesses.iter().filter(|(_, count)| **count as f64 > threshold);
         hot.map(|(partition, _)| *partition).collect()

@@ -43,24 +43,9 @@ impl<K: Eq + Hash + Clone, V: Clone> LocalSecondaryIndex<K, V> {
         partitions.flat_map(|partition| self.entries(*partition, key)).collect()
     }
 
-    /// Returns the entries for `key` in one partition.
-    #[must_use]
-    pub fn query_partition(&self, partition: u32, key: &K) -> Vec<&V> {
-        self.entries(partition, key)
-    }
-
     fn entries(&self, partition: u32, key: &K) -> Vec<&V> {
         let entries = self.partitions.get(&partition).and_then(|own| own.get(key));
         entries.into_iter().flatten().collect()
-    }
-
-    /// Removes one matching entry. Returns whether it was found.
-    pub fn remove(&mut self, partition: u32, key: &K, value: &V) -> bool
-    where
-        V: PartialEq,
-    {
-        let own = self.partitions.get_mut(&partition).and_then(|own| own.get_mut(key));
-        own.is_some_and(|entries| take(entries, |entry| entry == value))
     }
 }
 
@@ -94,28 +79,10 @@ impl<K: Eq + Hash + Clone, V: Clone> GlobalSecondaryIndex<K, V> {
     pub fn query(&self, key: &K) -> Option<&Vec<(u32, V)>> {
         self.entries.get(key)
     }
-
-    /// Removes one matching entry. Returns whether it was found.
-    pub fn remove(&mut self, partition: u32, key: &K, value: &V) -> bool
-    where
-        V: PartialEq,
-    {
-        let entries = self.entries.get_mut(key);
-        entries.is_some_and(|entries| take(entries, |entry| entry.0 == partition && entry.1 == *value))
-    }
 }
 
 impl<K: Eq + Hash + Clone, V: Clone> Default for GlobalSecondaryIndex<K, V> {
     fn default() -> Self {
         Self::new()
     }
-}
-
-/// Removes the first entry that matches the predicate. Returns whether one was found.
-fn take<T>(entries: &mut Vec<T>, is_meant: impl Fn(&T) -> bool) -> bool {
-    let found = entries.iter().position(is_meant);
-    if let Some(at) = found {
-        entries.remove(at);
-    }
-    found.is_some()
 }

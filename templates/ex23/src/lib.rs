@@ -17,15 +17,6 @@ pub struct HorizontalPartition<T> {
     pub data: Vec<T>,
 }
 
-impl<T: PartitionKey> HorizontalPartition<T> {
-    /// Puts each row in the partition of its key (R1).
-    #[must_use]
-    pub fn split(rows: Vec<T>, partitioner: &Partitioner) -> Vec<Self> {
-        let _ = (rows, partitioner);
-        todo!()
-    }
-}
-
 /// Some columns of a table, for all rows.
 #[derive(Debug, Clone)]
 pub struct VerticalPartition {
@@ -35,15 +26,6 @@ pub struct VerticalPartition {
     pub columns: Vec<String>,
     /// The values of each column, row by row.
     pub data: HashMap<String, Vec<String>>,
-}
-
-impl VerticalPartition {
-    /// Makes a partition from each group of columns (R1).
-    #[must_use]
-    pub fn split(table: &HashMap<String, Vec<String>>, groups: &[Vec<String>]) -> Vec<Self> {
-        let _ = (table, groups);
-        todo!()
-    }
 }
 
 /// An item that can be placed in a partitioned table.
@@ -76,7 +58,7 @@ pub enum PartitionStrategy {
 pub struct Partitioner {}
 
 impl Partitioner {
-    /// Creates a partitioner. Zero partitions count as one (R4).
+    /// Creates a partitioner.
     #[must_use]
     pub fn new(strategy: PartitionStrategy, num_partitions: u32) -> Self {
         let _ = (strategy, num_partitions);
@@ -98,13 +80,6 @@ impl HotSpotDetector {
     #[must_use]
     pub fn new(threshold_ratio: f64) -> Self {
         let _ = threshold_ratio;
-        todo!()
-    }
-
-    /// Creates a detector that knows all partitions from the start.
-    #[must_use]
-    pub fn with_partitions(threshold_ratio: f64, num_partitions: u32) -> Self {
-        let _ = (threshold_ratio, num_partitions);
         todo!()
     }
 
@@ -162,32 +137,16 @@ pub struct DynamicPartition {
 }
 
 /// Partitions that split and merge.
-pub struct DynamicPartitionScheme {}
+pub struct DynamicPartitionScheme {
+    /// The partitions, in any order. Keep this field, and add your own.
+    pub partitions: Vec<DynamicPartition>,
+}
 
 impl DynamicPartitionScheme {
     /// Creates a single partition that holds all keys (R7).
     #[must_use]
     pub fn new(split_threshold: usize, merge_threshold: usize) -> Self {
         let _ = (split_threshold, merge_threshold);
-        todo!()
-    }
-
-    /// Returns the partitions in any order.
-    #[must_use]
-    pub fn partitions(&self) -> Vec<DynamicPartition> {
-        todo!()
-    }
-
-    /// Returns the number of the partition that holds a key.
-    #[must_use]
-    pub fn partition_for(&self, key: i64) -> u32 {
-        let _ = key;
-        todo!()
-    }
-
-    /// Records the size of a partition.
-    pub fn set_size(&mut self, partition_id: u32, size: usize) {
-        let _ = (partition_id, size);
         todo!()
     }
 
@@ -226,13 +185,6 @@ impl PartitionRebalancer {
         todo!()
     }
 
-    /// Creates a rebalancer that aims for shares proportional to these capacities.
-    #[must_use]
-    pub fn with_capacities(capacities: HashMap<String, u32>) -> Self {
-        let _ = capacities;
-        todo!()
-    }
-
     /// Returns the moves as (partition, source node, destination node) (R8, R9).
     #[must_use]
     pub fn plan_rebalance(&self, current: &HashMap<u32, String>, nodes: &[String]) -> Vec<(u32, String, String)> {
@@ -264,7 +216,7 @@ impl PartitionRouter {
         todo!()
     }
 
-    /// Returns each node once.
+    /// Returns the nodes that have a partition.
     #[must_use]
     pub fn all_nodes(&self) -> Vec<&String> {
         todo!()
@@ -306,21 +258,6 @@ impl<K: Eq + Hash + Clone, V: Clone> LocalSecondaryIndex<K, V> {
         todo!()
     }
 
-    /// Returns the entries of one partition.
-    #[must_use]
-    pub fn query_partition(&self, partition: u32, key: &K) -> Vec<&V> {
-        let _ = (partition, key);
-        todo!()
-    }
-
-    /// Removes an entry and returns whether it was present.
-    pub fn remove(&mut self, partition: u32, key: &K, value: &V) -> bool
-    where
-        V: PartialEq,
-    {
-        let _ = (partition, key, value);
-        todo!()
-    }
 }
 
 /// One index for all partitions.
@@ -349,14 +286,6 @@ impl<K: Eq + Hash + Clone, V: Clone> GlobalSecondaryIndex<K, V> {
         todo!()
     }
 
-    /// Removes an entry and returns whether it was present.
-    pub fn remove(&mut self, partition: u32, key: &K, value: &V) -> bool
-    where
-        V: PartialEq,
-    {
-        let _ = (partition, key, value);
-        todo!()
-    }
 }
 
 /// The responses of several partitions to a query.
@@ -372,7 +301,7 @@ impl<T> ScatterGather<T> {
         todo!()
     }
 
-    /// Queries all these partitions concurrently (R12).
+    /// Queries all these partitions (R12).
     pub async fn scatter<F, Fut>(&mut self, partitions: &[u32], query_fn: F)
     where
         F: Fn(u32) -> Fut,
@@ -382,9 +311,20 @@ impl<T> ScatterGather<T> {
         todo!()
     }
 
-    /// Returns the responses in the order in which the partitions were given.
+    /// Returns the responses.
     #[must_use]
     pub fn gather(self) -> Vec<T> {
+        todo!()
+    }
+}
+
+// Optional extension: you may leave what follows as it is, or delete it.
+
+impl PartitionRebalancer {
+    /// Creates a rebalancer that aims for shares proportional to these capacities.
+    #[must_use]
+    pub fn with_capacities(capacities: HashMap<String, u32>) -> Self {
+        let _ = capacities;
         todo!()
     }
 }

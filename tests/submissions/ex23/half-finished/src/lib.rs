@@ -13,18 +13,6 @@ pub struct HorizontalPartition<T> {
     pub data: Vec<T>,
 }
 
-impl<T: PartitionKey> HorizontalPartition<T> {
-    /// Rows by partition.
-    pub fn split(rows: Vec<T>, partitioner: &Partitioner) -> Vec<Self> {
-        let mut found: HashMap<u32, Vec<T>> = HashMap::new();
-        for row in rows {
-            found.entry(partitioner.partition_for_key(&row)).or_default().push(row);
-        }
-        let partition = |(partition_id, data)| Self { partition_id, data };
-        found.into_iter().map(partition).collect()
-    }
-}
-
 /// Some columns.
 #[derive(Debug, Clone)]
 pub struct VerticalPartition {
@@ -34,19 +22,6 @@ pub struct VerticalPartition {
     pub columns: Vec<String>,
     /// Their values.
     pub data: HashMap<String, Vec<String>>,
-}
-
-impl VerticalPartition {
-    /// Columns by group.
-    pub fn split(table: &HashMap<String, Vec<String>>, groups: &[Vec<String>]) -> Vec<Self> {
-        let column = |name: &String| (name.clone(), table[name].clone());
-        let partition = |(at, columns): (usize, &Vec<String>)| Self {
-            partition_id: at as u32,
-            columns: columns.clone(),
-            data: columns.iter().map(column).collect(),
-        };
-        groups.iter().enumerate().map(partition).collect()
-    }
 }
 
 /// What decides.
@@ -125,11 +100,6 @@ impl HotSpotDetector {
             counts: HashMap::new(),
             ratio: threshold_ratio,
         }
-    }
-
-    /// The number makes no difference.
-    pub fn with_partitions(threshold_ratio: f64, _num_partitions: u32) -> Self {
-        Self::new(threshold_ratio)
     }
 
     /// One more.
@@ -239,9 +209,4 @@ impl<K: Eq + Hash + Clone, V: Clone> LocalSecondaryIndex<K, V> {
             .collect()
     }
 
-    /// Of one.
-    pub fn query_partition(&self, partition: u32, key: &K) -> Vec<&V> {
-        let own = self.partitions.get(&partition);
-        own.and_then(|own| own.get(key)).into_iter().flatten().collect()
-    }
 }

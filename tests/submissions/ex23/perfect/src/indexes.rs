@@ -36,27 +36,6 @@ impl<K: Eq + Hash + Clone, V: Clone> LocalSecondaryIndex<K, V> {
         of_key.flat_map(|(_, values)| values).collect()
     }
 
-    /// Of one.
-    pub fn query_partition(&self, partition: u32, key: &K) -> Vec<&V> {
-        self.entries
-            .get(&(partition, key.clone()))
-            .into_iter()
-            .flatten()
-            .collect()
-    }
-
-    /// One less.
-    pub fn remove(&mut self, partition: u32, key: &K, value: &V) -> bool
-    where
-        V: PartialEq,
-    {
-        let Some(values) = self.entries.get_mut(&(partition, key.clone())) else {
-            return false;
-        };
-        let before = values.len();
-        values.retain(|known| known != value);
-        values.len() < before
-    }
 }
 
 /// Entries by key.
@@ -77,25 +56,9 @@ impl<K: Eq + Hash + Clone, V: Clone> GlobalSecondaryIndex<K, V> {
         self.entries.entry(key).or_default().push((partition, value));
     }
 
-    /// With their partitions; keys without entries are forgotten.
+    /// With their partitions.
     pub fn query(&self, key: &K) -> Option<&Vec<(u32, V)>> {
         self.entries.get(key)
     }
 
-    /// One less.
-    pub fn remove(&mut self, partition: u32, key: &K, value: &V) -> bool
-    where
-        V: PartialEq,
-    {
-        let Some(values) = self.entries.get_mut(key) else {
-            return false;
-        };
-        let before = values.len();
-        values.retain(|(place, known)| *place != partition || known != value);
-        let removed = values.len() < before;
-        if values.is_empty() {
-            self.entries.remove(key);
-        }
-        removed
-    }
 }

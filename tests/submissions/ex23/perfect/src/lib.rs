@@ -1,4 +1,4 @@
-//! Partitioning, in another way than the reference: jump hashing instead of a ring, half-open ranges in a map by their first key, plans that
+//! Partitioning, in another way than the reference: jump hashing instead of a ring, half-open ranges in no order, plans that
 //! move one partition at a time, flat indexes.
 
 mod gathering;

@@ -13,23 +13,6 @@ pub struct HorizontalPartition<T> {
     pub data: Vec<T>,
 }
 
-impl<T: PartitionKey> HorizontalPartition<T> {
-    /// All partitions, those without rows too.
-    pub fn split(rows: Vec<T>, partitioner: &Partitioner) -> Vec<Self> {
-        let mut all: Vec<Self> = (0..partitioner.count)
-            .map(|partition_id| Self {
-                partition_id,
-                data: Vec::new(),
-            })
-            .collect();
-        for row in rows {
-            let at = partitioner.partition_for_key(&row) as usize;
-            all[at].data.push(row);
-        }
-        all
-    }
-}
-
 /// Columns.
 #[derive(Debug, Clone)]
 pub struct VerticalPartition {
@@ -39,23 +22,6 @@ pub struct VerticalPartition {
     pub columns: Vec<String>,
     /// Values.
     pub data: HashMap<String, Vec<String>>,
-}
-
-impl VerticalPartition {
-    /// One for each group.
-    pub fn split(table: &HashMap<String, Vec<String>>, groups: &[Vec<String>]) -> Vec<Self> {
-        let mut all = Vec::new();
-        for columns in groups {
-            let mut data = table.clone();
-            data.retain(|name, _| columns.contains(name));
-            all.push(Self {
-                partition_id: all.len() as u32,
-                columns: columns.clone(),
-                data,
-            });
-        }
-        all
-    }
 }
 
 /// A key.

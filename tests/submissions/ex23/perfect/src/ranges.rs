@@ -1,7 +1,5 @@
 //! Schemes.
 
-use std::collections::BTreeMap;
-
 /// Fixed.
 pub struct FixedPartitionScheme {
     nodes: Vec<Option<String>>,
@@ -43,9 +41,9 @@ pub struct DynamicPartition {
     pub node: String,
 }
 
-/// Ranges by their first key.
+/// Ranges in no order.
 pub struct DynamicPartitionScheme {
-    ranges: BTreeMap<i64, DynamicPartition>,
+    partitions: Vec<DynamicPartition>,
     large: usize,
     small: usize,
 }
@@ -61,31 +59,14 @@ impl DynamicPartitionScheme {
             node: "node-0".into(),
         };
         Self {
-            ranges: BTreeMap::from([(i64::MIN, all)]),
+            partitions: vec![all],
             large: split_threshold,
             small: merge_threshold,
         }
     }
 
-    /// Copies.
-    pub fn partitions(&self) -> Vec<DynamicPartition> {
-        self.ranges.values().rev().cloned().collect()
-    }
-
-    /// The last range that begins before the key or at it.
-    pub fn partition_for(&self, key: i64) -> u32 {
-        self.ranges.range(..=key).next_back().map_or(0, |(_, range)| range.id)
-    }
-
     fn find(&self, id: u32) -> Option<&DynamicPartition> {
-        self.ranges.values().find(|range| range.id == id)
-    }
-
-    /// Its size.
-    pub fn set_size(&mut self, partition_id: u32, size: usize) {
-        if let Some(range) = self.ranges.values_mut().find(|range| range.id == partition_id) {
-            range.size = size;
-        }
+        self.partitions.iter().find(|range| range.id == id)
     }
 
     /// Cuts the left third off, as a partition with a new number.
@@ -93,12 +74,11 @@ impl DynamicPartitionScheme {
         let mut old = self.find(partition_id)?.clone();
         let width = i128::from(old.range_end) - i128::from(old.range_start);
         let cut = (i128::from(old.range_start) + width / 3) as i64;
-        let is_last = self.partition_for(i64::MAX) == partition_id;
-        let cut = cut + i64::from(width == 2 || (width == 1 && is_last));
+        let cut = cut + i64::from(width == 2);
         if old.size < self.large || cut == old.range_start {
             return None;
         }
-        let id = self.ranges.values().map(|range| range.id).max()? + 1;
+        let id = self.partitions.iter().map(|range| range.id).max()? + 1;
         let left = DynamicPartition {
             id,
             range_end: cut,
@@ -107,8 +87,8 @@ impl DynamicPartitionScheme {
         };
         old.range_start = cut;
         old.size -= left.size;
-        self.ranges.insert(left.range_start, left);
-        self.ranges.insert(cut, old);
+        self.partitions.retain(|range| range.id != partition_id);
+        self.partitions.extend([old, left]);
         Some(id)
     }
 
@@ -117,23 +97,22 @@ impl DynamicPartitionScheme {
         let Some(own) = self.find(partition_id).cloned() else {
             return false;
         };
-        let next = self.ranges.range(own.range_start..).nth(1);
-        let other = next.or_else(|| self.ranges.range(..own.range_start).next_back());
-        let Some(other) = other.map(|(_, range)| range.clone()) else {
+        let next = self.partitions.iter().find(|range| range.range_start == own.range_end);
+        let other = next.or_else(|| self.partitions.iter().find(|range| range.range_end == own.range_start));
+        let Some(other) = other.cloned() else {
             return false;
         };
         if own.size >= self.small {
             return false;
         }
-        self.ranges.remove(&own.range_start);
-        self.ranges.remove(&other.range_start);
+        self.partitions.retain(|range| ![own.id, other.id].contains(&range.id));
         let merged = DynamicPartition {
             range_start: own.range_start.min(other.range_start),
             range_end: own.range_end.max(other.range_end),
             size: own.size + other.size,
             ..own
         };
-        self.ranges.insert(merged.range_start, merged);
+        self.partitions.push(merged);
         true
     }
 }

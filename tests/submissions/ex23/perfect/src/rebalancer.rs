@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, HashMap};
 use std::hash::{BuildHasher, RandomState};
 
-/// Counts accesses; partitions that are known and idle have a 0.
+/// Counts accesses.
 pub struct HotSpotDetector {
     counts: BTreeMap<u32, u64>,
     ratio: f64,
@@ -12,13 +12,8 @@ pub struct HotSpotDetector {
 impl HotSpotDetector {
     /// Knows none.
     pub fn new(threshold_ratio: f64) -> Self {
-        Self::with_partitions(threshold_ratio, 0)
-    }
-
-    /// Knows all.
-    pub fn with_partitions(threshold_ratio: f64, num_partitions: u32) -> Self {
         Self {
-            counts: (0..num_partitions).map(|partition| (partition, 0)).collect(),
+            counts: BTreeMap::new(),
             ratio: threshold_ratio,
         }
     }
