@@ -125,10 +125,6 @@ fn trace_request(client: Client, label: std::fmt::Arguments<'_>) {
 }
 
 impl Broker for Driver {
-    fn default_partitions(&mut self, partitions: u16) {
-        self.restart(|config| config.default_partitions = u32::from(partitions.max(1)));
-    }
-
     fn limit_size(&mut self, bytes: usize) {
         self.restart(|config| config.max_message_size = bytes);
     }
@@ -154,10 +150,6 @@ impl Broker for Driver {
 
     fn create(&mut self, topic: Slot, partitions: u16) -> Result<(), Refusal> {
         topics::create(self, topic, partitions.max(1))
-    }
-
-    fn create_default(&mut self, topic: Slot) -> Result<(), Refusal> {
-        topics::create(self, topic, 0)
     }
 
     fn create_with(
@@ -250,10 +242,6 @@ impl Broker for Driver {
 
     fn rejoin(&mut self, client: Client) -> Result<(), Refusal> {
         groups::rejoin(self, client)
-    }
-
-    fn recreate_topic(&mut self, client: Client, topic: Slot) -> Result<(), Refusal> {
-        groups::recreate_topic(self, client, topic)
     }
 
     fn rebalance(&mut self, group: Slot) -> Result<(), Refusal> {
@@ -390,14 +378,6 @@ impl Broker for Driver {
 
     fn return_backlog(&mut self, messages: u16, way: GiveBack) -> usize {
         bursts::return_backlog(self, messages, way)
-    }
-
-    fn publish_keys_twice(&mut self, keys: u16) -> usize {
-        bursts::publish_keys_twice(self, keys)
-    }
-
-    fn resume_groups(&mut self, groups: u16) -> usize {
-        bursts::resume_groups(self, groups)
     }
 }
 

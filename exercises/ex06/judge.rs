@@ -24,7 +24,6 @@ mod progress;
 mod publishing;
 mod rebalancing;
 mod redelivery;
-mod rejections;
 mod requirements;
 mod retention;
 mod safety;
@@ -78,7 +77,6 @@ const PARTITION: u8 = 0;
 // The defaults of `BrokerConfig`. No script outlasts the two durations.
 const DEFAULT_RETENTION_MS: u64 = 86_400_000;
 const DEFAULT_ACK_TIMEOUT_MS: u64 = 30_000;
-const DEFAULT_MAX_SIZE: usize = 1 << 20;
 const DEFAULT_MAX_UNACKED: usize = 1000;
 
 /// The number of rejections that makes a dead letter.
@@ -86,13 +84,9 @@ const MAX_REJECTIONS: u8 = 5;
 
 /// A timeout or a retention that `wait` and `cleanup` outlast.
 const BRIEF_MS: u64 = 1;
-/// A duration that becomes 1 ms in 32 bits.
-const PAST_U32_MS: u64 = (1 << 32) + 1;
 
 /// A `max_messages` above the number of messages in a generated script.
 const ALL: usize = 255;
-/// More messages or partitions than one byte can count.
-const PAST_U8: u16 = 300;
 /// More messages than a batch or a segment of 1000 or 1024 holds.
 const PAST_A_BATCH: usize = 1025;
 

@@ -79,12 +79,7 @@ pub enum Refusal {
     /// The group has no member with this ID.
     ConsumerNotRegistered(String),
     /// A payload exceeds the limit.
-    MessageTooLarge {
-        /// The size of the payload, in bytes.
-        size: usize,
-        /// The limit, in bytes.
-        max: usize,
-    },
+    MessageTooLarge,
     /// The partition has no such offset.
     InvalidOffset {
         /// The requested offset.
@@ -292,10 +287,6 @@ runner::protocol! {
     /// of them is counted from 0, wrapping around. A call about held messages is skipped if there
     /// are none.
     pub trait Broker {
-        /// Replaces the broker, setting `default_partitions` to at least 1.
-        fn default_partitions(partitions: u16) => {
-            new_broker_text(&format!("default_partitions: {}", partitions.max(&1)))
-        };
         /// Replaces the broker, setting `max_message_size`.
         fn limit_size(bytes: usize) => { new_broker_text(&format!("max_message_size: {bytes}")) };
         /// Replaces the broker, setting `max_unacked_messages` to at least 1.
@@ -313,8 +304,6 @@ runner::protocol! {
         fn create(topic: Slot, partitions: u16) -> Result<(), Refusal> => {
             create_text(*topic, *partitions.max(&1), None, None)
         };
-        /// Creates a topic that asks for no partitions.
-        fn create_default(topic: Slot) -> Result<(), Refusal> => { create_text(*topic, 0, None, None) };
         /// Creates a topic with at least one partition, and with settings of its own.
         fn create_with(topic: Slot, partitions: u16, retention_ms: Option<u64>, max_size: Option<usize>)
             -> Result<(), Refusal> => { create_text(*topic, *partitions.max(&1), *retention_ms, *max_size) };
@@ -357,12 +346,12 @@ runner::protocol! {
         fn publish_batch(topic: Slot, keys: Vec<Option<u8>>) -> Result<Vec<Record>, Refusal> => {
             format!("broker.publish_batch({}, vec![{}])", topic_text(*topic), batch_text(keys))
         };
-        /// Publishes a payload of the given size, with a key and a header.
+        /// Publishes a payload of the given size.
         fn publish_sized(topic: Slot, bytes: usize) -> Result<(), Refusal> => {
-            let message = format!("Message {{ payload: vec![0; {bytes}], /* a key and a header */ .. }}");
+            let message = format!("Message {{ payload: vec![0; {bytes}], .. }}");
             format!("broker.publish({}, {message})", topic_text(*topic))
         };
-        /// Publishes a batch of payloads of the given sizes, each with a key and a header.
+        /// Publishes a batch of payloads of the given sizes.
         fn publish_batch_sized(topic: Slot, sizes: Vec<usize>) -> Result<(), Refusal> => {
             format!("broker.publish_batch({}, /* payloads of {sizes:?} bytes */)", topic_text(*topic))
         };
@@ -388,16 +377,6 @@ runner::protocol! {
         /// If the consumer is a member, leaves the group and joins it again.
         fn rejoin(client: Client) -> Result<(), Refusal> => {
             format!("{}; {}", leave_text(*client), join_text(*client, "/* as before */"))
-        };
-        /// Rejoins like `rejoin`, recreating the topic with one partition in between.
-        fn recreate_topic(client: Client, topic: Slot) -> Result<(), Refusal> => {
-            let calls = [
-                leave_text(*client),
-                format!("broker.delete_topic({})", topic_text(*topic)),
-                create_text(*topic, 1, None, None),
-                join_text(*client, "/* as before */"),
-            ];
-            calls.join("; ")
         };
         /// Rebalances a group.
         fn rebalance(group: Slot) -> Result<(), Refusal> => {
@@ -516,16 +495,6 @@ runner::protocol! {
                 GiveBack::Leave => "leave and join again",
             };
             format!("/* {holding}, {giving_back}, poll them all */ // how many are missing")
-        };
-        /// Publishes two messages with each key to a new broker. Returns how many keys changed
-        /// partition.
-        fn publish_keys_twice(keys: u16) -> usize =>
-            "/* publish {keys} different keys, then the same keys in reverse order */ // how many changed partition";
-        /// Lets each group of a new broker consume one message and leave. Returns how many groups
-        /// receive the message again when they come back.
-        fn resume_groups(groups: u16) -> usize => {
-            let calls = format!("publish m1; {groups} groups join, poll, acknowledge and leave");
-            format!("/* {calls}; each joins and polls again */ // how many receive m1 twice")
         };
     }
     setup = |script| runner::default_setup(script, &[

@@ -1,16 +1,14 @@
-//! The workloads of the cost budgets: streaming messages, and reading in a long partition.
+//! The workload of the budget: streaming messages.
 
 use ex06::{BrokerConfig, DeliverySemantics, Message, MessageBroker, TopicConfig};
 use runner::Work;
 use std::collections::HashMap;
 use std::time::{Duration, Instant};
 
-runner::workloads! { stream, backlog }
+runner::workloads! { stream }
 
 /// Messages that are read and acknowledged at once.
 const BATCH: usize = 200;
-/// Messages that a consumer of a long partition gets at once.
-const FEW: usize = 16;
 
 const TOPIC: &str = "events";
 const GROUP: &str = "readers";
@@ -19,7 +17,6 @@ const CONSUMER: &str = "reader";
 /// A broker with one topic and one consumer, whose ack timeout outlasts any measurement.
 fn broker(partitions: u32) -> MessageBroker {
     let mut broker = MessageBroker::new(BrokerConfig {
-        max_unacked_messages: usize::MAX,
         ack_timeout_ms: 3_600_000,
         ..BrokerConfig::default()
     });
@@ -98,28 +95,5 @@ fn stream(size: usize) -> Work {
             }
             total += batch.checksum + batch.count as u64;
         }
-    })
-}
-
-/// Rejoins and polls in a partition with `size` read and `size` unread messages. Nothing is
-/// acknowledged, so every iteration sees the same state.
-fn backlog(size: usize) -> Work {
-    let mut broker = broker(1);
-    let now = Instant::now();
-    for number in 0..2 * size {
-        let _ = broker.publish(&TOPIC.to_owned(), message(number, now));
-    }
-    for _ in 0..size.div_ceil(FEW) {
-        consume(&mut broker, FEW);
-    }
-    runner::work(move || {
-        let _ = broker.leave_group(&GROUP.to_owned(), &CONSUMER.to_owned());
-        join(&mut broker);
-        let messages = broker.poll(&GROUP.to_owned(), &CONSUMER.to_owned(), FEW, Duration::ZERO);
-        messages
-            .unwrap_or_default()
-            .iter()
-            .map(|consumed| u64::from(consumed.message.payload[0]))
-            .sum()
     })
 }

@@ -1,25 +1,22 @@
-//! Scenarios with more messages, keys or groups than a bounded collection is likely to hold.
+//! Scenarios with more messages than a bounded collection is likely to hold.
 //!
 //! They ignore the errors of their setup, which show up as refused messages or empty polls.
 
 use super::polling::call_poll;
 use super::{Driver, Subscription, acks, groups, topics};
-use ex06::{ConsumedMessage, DeliverySemantics};
+use ex06::ConsumedMessage;
 use ex06_protocol::{Backlog, Client, GiveBack, Semantics, Slot, topic_name};
-use std::collections::{HashMap, HashSet};
-use std::time::Duration;
+use std::collections::HashSet;
 
 /// The only topic of a burst.
 const TOPIC: Slot = 0;
-/// The only consumer of a burst that has one group.
+/// The only consumer of a burst.
 const READER: Client = Client { group: 0, consumer: 0 };
 
 /// An acknowledgement timeout that no burst outlasts.
 const HOUR_MS: u64 = 3_600_000;
 /// The `max_messages` of the polls that read a backlog.
 const BACKLOG_POLL: usize = 1000;
-/// The number of partitions among which keys are spread.
-const KEYED_PARTITIONS: u16 = 7;
 
 /// Creates the topic with one partition, and subscribes the reader to it.
 fn subscribe_reader(driver: &mut Driver, semantics: Semantics) {
@@ -128,77 +125,4 @@ fn poll_up_to(driver: &mut Driver, limit: usize) -> Vec<ConsumedMessage> {
         received.extend(deliveries);
     }
     received
-}
-
-/// Publishes `keys` different keys to a new broker, and then the same keys in reverse order.
-/// Returns how many keys changed partition.
-pub(super) fn publish_keys_twice(driver: &mut Driver, keys: u16) -> usize {
-    *driver = Driver::default();
-    let _ = topics::create(driver, TOPIC, KEYED_PARTITIONS);
-
-    let mut first_partitions = Vec::new();
-    for key in 0..keys {
-        first_partitions.push(publish_key(driver, key));
-    }
-
-    let mut moved = 0;
-    for key in (0..keys).rev() {
-        let first = first_partitions[usize::from(key)];
-        let second = publish_key(driver, key);
-        if first.is_some() && second.is_some() && first != second {
-            moved += 1;
-        }
-    }
-    moved
-}
-
-/// Publishes a message with the key of this number. Returns its partition, unless it is refused.
-fn publish_key(driver: &mut Driver, key: u16) -> Option<u32> {
-    let message = driver.next_message(Some(format!("user-{key}").into_bytes()));
-    let receipt = driver.broker.publish(&topic_name(TOPIC), message).ok()?;
-    Some(receipt.partition)
-}
-
-/// Lets `groups` groups of a new broker consume its only message and leave. Returns how many of
-/// them receive the message again when they come back.
-pub(super) fn resume_groups(driver: &mut Driver, groups: u16) -> usize {
-    driver.restart(|config| config.ack_timeout_ms = HOUR_MS);
-    let _ = topics::create(driver, TOPIC, 1);
-    publish_many(driver, 1);
-
-    let mut served_groups = Vec::new();
-    for number in 0..groups {
-        let group = format!("group-{number}");
-        if consume_and_leave(driver, &group).is_some() {
-            served_groups.push(group);
-        }
-    }
-
-    let mut served_twice = 0;
-    for group in &served_groups {
-        if consume_and_leave(driver, group).is_some() {
-            served_twice += 1;
-        }
-    }
-    served_twice
-}
-
-/// Joins `group`, acknowledges one message and leaves. Returns `None` if there is no message or a
-/// call fails.
-fn consume_and_leave(driver: &mut Driver, group: &String) -> Option<()> {
-    let broker = &mut driver.broker;
-    let consumer = READER.consumer_id();
-    let topics = vec![topic_name(TOPIC)];
-    let semantics = DeliverySemantics::AtLeastOnce;
-    broker
-        .join_group(group.clone(), consumer.clone(), topics, semantics)
-        .ok()?;
-
-    let mut deliveries: Vec<ConsumedMessage> = broker.poll(group, &consumer, 1, Duration::ZERO).ok()?;
-    let delivery = deliveries.pop()?;
-
-    let place = (delivery.topic, delivery.partition);
-    let offsets = HashMap::from([(place, delivery.offset)]);
-    broker.acknowledge(group, &consumer, offsets).ok()?;
-    broker.leave_group(group, &consumer).ok()
 }

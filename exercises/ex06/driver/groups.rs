@@ -1,6 +1,6 @@
 //! Group membership, and the discovery of the partitions that each member owns.
 
-use super::{Driver, Subscription, acks, group_refusal, polling, topics, trace_request};
+use super::{Driver, Subscription, acks, group_refusal, polling, trace_request};
 use ex06::{DeliverySemantics, TopicConfig};
 use ex06_protocol::{Client, Refusal, Semantics, Share, Slot, topic_name};
 use runner::collections::VecSet;
@@ -55,19 +55,6 @@ pub(super) fn rejoin(driver: &mut Driver, client: Client) -> Result<(), Refusal>
     };
 
     leave(driver, client)?;
-    join(driver, client, subscription)
-}
-
-/// Leaves the group, replaces `topic` with an empty topic of one partition, and joins again with
-/// the same subscription. Does nothing for a non-member.
-pub(super) fn recreate_topic(driver: &mut Driver, client: Client, topic: Slot) -> Result<(), Refusal> {
-    let Some(subscription) = driver.members.get(&client).cloned() else {
-        return Ok(());
-    };
-
-    leave(driver, client)?;
-    topics::delete(driver, topic)?;
-    topics::create(driver, topic, 1)?;
     join(driver, client, subscription)
 }
 

@@ -13,7 +13,7 @@ const TWO_DAYS: Duration = Duration::from_secs(2 * 24 * 3600);
 /// Converts the error of publishing a payload that may be too large.
 fn size_refusal(error: BrokerError) -> Refusal {
     match error {
-        BrokerError::MessageTooLarge { size, max } => Refusal::MessageTooLarge { size, max },
+        BrokerError::MessageTooLarge { .. } => Refusal::MessageTooLarge,
         _ => Refusal::Other,
     }
 }
@@ -73,13 +73,12 @@ pub(super) fn publish_batch(driver: &mut Driver, topic: Slot, keys: Vec<Option<u
     Ok(records)
 }
 
-/// Makes the next message with a payload of `bytes` zeros. It has a key and a header, which must
-/// not count towards its size.
+/// Makes the next message with a payload of `bytes` zeros. It has no key and no header, because
+/// a broker may count them towards the size.
 fn sized_message(driver: &mut Driver, bytes: usize) -> Message {
     Message {
         payload: vec![0; bytes],
-        headers: [("kind".to_owned(), "test".to_owned())].into(),
-        ..driver.next_message(Some(key_bytes(0)))
+        ..driver.next_message(None)
     }
 }
 

@@ -44,20 +44,20 @@ pub fn deliveries_keep_the_contents_of_a_message(property: &mut PropertyRunner<S
 fn read_two_copies(contents: Contents) -> Vec<Step> {
     let mut script = empty_topic();
     script.extend([
+        join_with_group_semantics(ALICE_IN_C, &[TOPIC]),
         publish_contents(TOPIC, contents.clone()),
         publish_contents(TOPIC, contents),
         poll_contents(ALICE, 1),
         leave(ALICE),
         subscribe(BOB, &[TOPIC]),
         poll_contents(BOB, 1),
-        join_with_group_semantics(ALICE_IN_C, &[TOPIC]),
         poll_contents(ALICE_IN_C, 1),
         poll_contents(ALICE_IN_C, 1),
     ]);
     script
 }
 
-/// Requires that the first message of each poll has exactly the contents that were published last.
+/// Requires that the first message of each poll has the contents that were published last.
 fn each_poll_delivers_the_contents(case: &Case<'_>) -> Result<(), Violation> {
     let mut published = None;
     for (at, step, response) in case.steps() {
@@ -65,8 +65,13 @@ fn each_poll_delivers_the_contents(case: &Case<'_>) -> Result<(), Violation> {
             // Refusing a message does no harm.
             (_, Response::publish_contents(false)) => break,
             (Step::publish_contents { contents, .. }, _) => published = Some(contents),
-            (_, Response::poll_contents(delivered)) if delivered.first() != published => {
-                return Err(Violation::new(at, "the published contents", format!("{delivered:?}")));
+            (_, Response::poll_contents(delivered)) => {
+                let pair = delivered.first().zip(published);
+                let is_intact = pair.is_some_and(|(delivered, original)| preserves(delivered, original));
+                ensure!(
+                    is_intact,
+                    Violation::new(at, "the published contents", format!("{delivered:?}"))
+                );
             }
             _ => {}
         }
@@ -119,7 +124,7 @@ fn histories_with_contents() -> impl Strategy<Value = Vec<Step>> {
 
 /// Requires that each delivered message has the key, the payload and the headers of a published
 /// message. It may have more headers, because a broker may annotate a redelivery.
-pub fn delivers_only_published_contents(case: &Case<'_>) -> Result<(), Violation> {
+fn delivers_only_published_contents(case: &Case<'_>) -> Result<(), Violation> {
     let mut published = Vec::new();
     for (at, step, response) in case.steps() {
         if let Step::publish_contents { contents, .. } = step {

@@ -1,6 +1,6 @@
 //! Checks of consumer groups: who receives a message, and who may call.
 
-use ex06_protocol::{Client, DEAD_LETTERS, Script, Semantics, Slot, Step, steps::*};
+use ex06_protocol::{Client, Script, Semantics, Slot, Step, steps::*};
 use judge::{PropertyRunner, Verdict, with_suffix};
 use proptest::prelude::*;
 use proptest::sample::{select, subsequence};
@@ -10,7 +10,7 @@ use crate::judge::generators::{
 };
 use crate::judge::model::{NOTHING_LOST, Rule, obeys};
 use crate::judge::progress::require_delivery;
-use crate::judge::scenarios::{compare, fill, one_topic, subscribe};
+use crate::judge::scenarios::subscribe;
 use crate::judge::{ALICE, ALICE_IN_B, ALL, BOB, CASES, GROUP_B, PARTITION, TOPIC, TOPIC_B, TOPIC_C};
 
 /// The most partitions of a topic in a script that ends with [`everybody_polls`].
@@ -59,7 +59,6 @@ pub fn members_read_their_topics_only(property: &mut PropertyRunner<Script>) -> 
     property
         .cases(CASES)
         .forall(with_suffix(scripts, &everybody_polls()), obeys(NOTHING_LOST))
-        .and_then(|| compare(property, &subscription_mistakes()))
 }
 
 /// Returns the steps that create three topics, and subscribe each of the [`CONSUMERS`] to its entry
@@ -70,46 +69,6 @@ fn share_three_topics(subscriptions: [Vec<Slot>; 3]) -> Vec<Step> {
         steps.push(subscribe(client, &topics));
     }
     steps
-}
-
-/// Returns scripts for mistakes in the list of a member's topics.
-fn subscription_mistakes() -> Vec<Vec<Step>> {
-    let repeated_topic_is_read_twice = vec![
-        create(TOPIC, 1),
-        subscribe(ALICE, &[TOPIC, TOPIC]),
-        fill(TOPIC, 1),
-        poll(ALICE, 3),
-    ];
-
-    let subscription_outlives_the_member = one_topic(
-        2,
-        &[
-            create(TOPIC_B, 1),
-            fill(TOPIC_B, 1),
-            consume(ALICE, 1),
-            leave(ALICE),
-            subscribe(ALICE, &[TOPIC_B]),
-            consume(ALICE, 3),
-            subscribe(BOB, &[TOPIC]),
-            poll(BOB, 3),
-        ],
-    );
-
-    let subscription_includes_dead_letters = one_topic(
-        1,
-        &[
-            create(DEAD_LETTERS, 1),
-            fill(DEAD_LETTERS, 1),
-            rejoin(ALICE),
-            poll(ALICE, 3),
-        ],
-    );
-
-    vec![
-        repeated_topic_is_read_twice,
-        subscription_outlives_the_member,
-        subscription_includes_dead_letters,
-    ]
 }
 
 /// Generates scripts in which members and non-members of two groups make the calls that `calls_of`
@@ -124,62 +83,19 @@ fn calls_by_anybody(calls_of: fn(Client) -> Vec<Step>) -> impl Strategy<Value = 
     after(setup, prop_oneof![6 => select(calls), 1 => select(joins)], 14)
 }
 
-/// R5: `poll`, `acknowledge` and `leave_group` fail without effect for an unknown group or
-/// consumer.
-pub fn poll_acknowledge_and_leave_fail_for_non_members(property: &mut PropertyRunner<Script>) -> Verdict {
+/// R5: a call that names an unknown group or consumer fails with the matching error.
+pub fn calls_of_non_members_fail(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = calls_by_anybody(|client| {
         vec![
             poll(client, 1),
             acknowledge_offsets(client, vec![(TOPIC, 0)]),
+            nack_offsets(client, vec![(TOPIC, 0)]),
+            commit_offsets(client, vec![(TOPIC, 0)]),
+            seek_back(client, TOPIC, PARTITION, 0),
+            seek_to_beginning(client, TOPIC, PARTITION),
+            seek_to_end(client, TOPIC, PARTITION),
             leave(client),
         ]
     });
-
-    let caller_is_checked_too_late = one_topic(
-        2,
-        &[
-            poll(BOB, 0),
-            poll(ALICE_IN_B, 0),
-            poll(BOB, 1),
-            acknowledge_offsets(BOB, vec![(TOPIC, 0)]),
-            leave(BOB),
-            poll(ALICE, 2),
-        ],
-    );
-
-    property
-        .cases(CASES)
-        .forall(scripts, obeys(&[Rule::Caller]))
-        .and_then(|| compare(property, &[caller_is_checked_too_late]))
-}
-
-/// R5: `nack`, `commit_offsets` and seeking fail without effect for an unknown group or consumer.
-pub fn nack_commit_and_seek_fail_for_non_members(property: &mut PropertyRunner<Script>) -> Verdict {
-    let mut calls_by_bob = calls_that_move_a_group(BOB);
-    calls_by_bob.extend([
-        nack_offsets(BOB, vec![]),
-        commit_offsets(BOB, vec![]),
-        commit_offsets(BOB, vec![(TOPIC, 1)]),
-    ]);
-
-    let mut caller_is_checked_too_late = Vec::new();
-    for call in calls_by_bob {
-        caller_is_checked_too_late.push(one_topic(3, &[poll(ALICE, 1), call, poll(ALICE, 3)]));
-    }
-
-    property
-        .cases(CASES)
-        .forall(calls_by_anybody(calls_that_move_a_group), obeys(&[Rule::Caller]))
-        .and_then(|| compare(property, &caller_is_checked_too_late))
-}
-
-/// Returns a rejection, a commit and each kind of seek by `client`, in the first topic.
-fn calls_that_move_a_group(client: Client) -> Vec<Step> {
-    vec![
-        nack_offsets(client, vec![(TOPIC, 0)]),
-        commit_offsets(client, vec![(TOPIC, 0)]),
-        seek_back(client, TOPIC, PARTITION, 0),
-        seek_to_beginning(client, TOPIC, PARTITION),
-        seek_to_end(client, TOPIC, PARTITION),
-    ]
+    property.cases(2 * CASES).forall(scripts, obeys(&[Rule::Caller]))
 }

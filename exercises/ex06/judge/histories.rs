@@ -4,14 +4,14 @@
 //! histories end with a *handover*: all members leave, and a new member of each group must receive
 //! every message that was not acknowledged.
 
-use ex06_protocol::{Client, DEAD_LETTERS, Slot, Step, WAIT_MS, steps::*};
+use ex06_protocol::{Client, Slot, Step, WAIT_MS, steps::*};
 use judge::Epilogue;
 use proptest::{bool::weighted, prelude::*, sample::select};
 
-use crate::judge::generators::{CONSUMERS, any_consumer, key, one_of_two_topics, publishing_to};
-use crate::judge::moves::{Moves, Part, join_with_group_semantics, nth_held, ordinary_moves, reading_moves};
-use crate::judge::scenarios::{create_with_retention, repeated, subscribe};
-use crate::judge::{ALICE, ALICE_IN_B, BOB, BRIEF_MS, MAX_REJECTIONS, TOPIC, TOPIC_B, TOPIC_C};
+use crate::judge::generators::{CONSUMERS, any_consumer, key, publishing_to};
+use crate::judge::moves::{Moves, Part, join_with_group_semantics, ordinary_moves, reading_moves};
+use crate::judge::scenarios::{create_with_retention, subscribe};
+use crate::judge::{ALICE, ALICE_IN_B, BOB, BRIEF_MS, TOPIC, TOPIC_B, TOPIC_C};
 
 /// A timeout or a retention that many calls can beat, but that a script can afford to outlast.
 const DEADLINE_MS: u64 = 20;
@@ -94,23 +94,11 @@ pub fn histories(setup: &[Step], group_count: Slot, moves: &Moves) -> Part {
     ])
 }
 
-/// Generates histories of one group that also commits, and whose former members acknowledge or
-/// commit too late.
-pub fn histories_with_commits() -> Part {
-    let late_acknowledgement = |client| vec![leave(client), acknowledge_offsets(client, vec![(TOPIC, 0)])];
-    let late_commit = |client| vec![leave(client), commit_offsets(client, vec![(TOPIC, 0)])];
-    let late_calls = prop_oneof![
-        any_consumer().prop_map(late_acknowledgement),
-        any_consumer().prop_map(late_commit)
-    ];
-
+/// Generates histories of one group whose members change often.
+pub fn histories_with_many_members() -> Part {
     let mut moves = ordinary_moves(1);
-    moves.add(
-        2,
-        (any_consumer(), nth_held()).prop_map(|(client, nth)| commit(client, nth)),
-    );
     moves.add(2, any_consumer().prop_map(|client| subscribe(client, &[TOPIC])));
-    moves.add_runs(1, late_calls);
+    moves.add(1, any_consumer().prop_map(leave));
     histories(&[], 1, &moves)
 }
 
@@ -161,7 +149,7 @@ pub fn histories_with_expiry() -> Part {
     ])
 }
 
-/// Generates histories in which held messages time out at each `wait`. Half of them have a low
+/// Generates histories in which held messages time out at each pause. Half of them have a low
 /// limit on unacknowledged messages.
 pub fn histories_with_timeouts() -> Part {
     let configurations = select(vec![
@@ -169,7 +157,7 @@ pub fn histories_with_timeouts() -> Part {
         vec![ack_timeout_and_limit(BRIEF_MS, LOW_LIMIT)],
     ]);
     let mut moves = ordinary_moves(2);
-    moves.add(3, Just(wait()));
+    moves.add(3, (WAIT_MS..2 * WAIT_MS).prop_map(sleep));
 
     concatenate(vec![
         configurations.boxed(),
@@ -202,24 +190,4 @@ pub fn histories_with_timely_acknowledgements() -> Part {
         drains(2),
         always(&[is_within(DEADLINE_MS)]),
     ])
-}
-
-/// Generates histories in which a group rejects messages often enough to make dead letters. Only
-/// the first topic has a dead letter topic, whose size limit is `max_size`.
-pub fn histories_with_dead_letters(max_size: Option<usize>) -> Part {
-    let nth = 0..2_u8;
-    let rounds = usize::from(MAX_REJECTIONS)..12;
-    let rejections = (nth, rounds).prop_map(|(nth, rounds)| repeated(&[poll(ALICE, 1), nack_nth(ALICE, nth)], rounds));
-    let recreation = vec![
-        leave(ALICE),
-        delete(TOPIC),
-        create(TOPIC, 1),
-        subscribe(ALICE, &[TOPIC, TOPIC_B]),
-    ];
-
-    let mut moves = ordinary_moves(1);
-    moves.add(8, publishing_to(one_of_two_topics()));
-    moves.add_runs(6, rejections);
-    moves.add_runs(1, Just(recreation));
-    histories(&[create_with(DEAD_LETTERS, 1, None, max_size)], 1, &moves)
 }

@@ -24,7 +24,7 @@ use crate::judge::{Case, DEFAULT_ACK_TIMEOUT_MS, DEFAULT_MAX_UNACKED, DEFAULT_RE
 use group::Group;
 use publishing::{Message, Topic};
 use rules::Report;
-pub use rules::{BrokenRule, EXACT, IN_ORDER, NOTHING_LOST, Rule, SAFE};
+pub use rules::{BrokenRule, IN_ORDER, NOTHING_LOST, Rule, SAFE, SEEKING};
 use time::Clock;
 
 /// The messages of each partition, in the order of publication.
@@ -53,10 +53,6 @@ struct Model {
     clock: Clock,
     /// The number of messages that the driver has made.
     message_count: usize,
-    /// The IDs that the script finds in a dead letter topic, even at a later step.
-    dead_letters: BTreeSet<String>,
-    /// The IDs of the messages in calls that were refused as too large.
-    refused_ids: BTreeSet<String>,
     topics: BTreeMap<String, Topic>,
     logs: Logs,
     groups: BTreeMap<Slot, Group>,
@@ -77,11 +73,6 @@ pub fn first_broken_rule(case: &Case<'_>, rules: &'static [Rule]) -> Option<Brok
         report: Report::new(rules),
         ..Model::default()
     };
-    for (_, _, response) in case.steps() {
-        if let Response::dead_letters(ids) = response {
-            model.dead_letters.extend(ids.iter().cloned());
-        }
-    }
 
     for (at, step, response) in case.steps() {
         model.report.at = at;
@@ -125,7 +116,6 @@ impl Model {
 
         *self = Self {
             config,
-            dead_letters: std::mem::take(&mut self.dead_letters),
             report: std::mem::take(&mut self.report),
             ..Self::default()
         };
@@ -149,10 +139,7 @@ impl Model {
                 Ok(()) => self.group(client.group).leave(client.consumer),
                 Err(_) => self.report.give_up(),
             },
-            (Step::rejoin { client }, Response::rejoin(result)) => self.rejoin(*client, None, result),
-            (Step::recreate_topic { client, topic }, Response::recreate_topic(result)) => {
-                self.rejoin(*client, Some(*topic), result);
-            }
+            (Step::rejoin { client }, Response::rejoin(result)) => self.rejoin(*client, result),
             (Step::rebalance { group }, _) => self.group(*group).doubt_holders(),
             _ => {}
         }
@@ -172,15 +159,17 @@ impl Model {
             return;
         }
 
-        match result {
-            Ok(()) => self.group(client.group).join(client.consumer, topics, semantics),
-            Err(refusal) => self.report.fail_acceptance(refusal),
+        if let Err(refusal) = result {
+            return self.report.fail_acceptance(refusal);
         }
+
+        let group = self.groups.entry(client.group).or_default();
+        group.excuse_backlog(&topics, &self.logs);
+        group.join(client.consumer, topics, semantics);
     }
 
-    /// Lets a member leave and join again with the same topics. In between, the topic `recreated`,
-    /// if any, is replaced with an empty topic of one partition.
-    fn rejoin(&mut self, client: Client, recreated: Option<Slot>, result: &Result<(), Refusal>) {
+    /// Lets a member leave and join again with the same topics.
+    fn rejoin(&mut self, client: Client, result: &Result<(), Refusal>) {
         let group = self.group(client.group);
         let Some(member) = group.members.get(&client.consumer) else {
             return;
@@ -196,10 +185,6 @@ impl Model {
             return;
         }
 
-        if let Some(topic) = recreated {
-            self.delete_topic(topic);
-            self.create_topic(topic, 1, None);
-        }
         self.join(client, topics, semantics, result);
     }
 

@@ -3,7 +3,6 @@
 use ex06_protocol::{Response, Script, Semantics, steps::*, topic_name};
 use judge::{Progress, PropertyRunner, Verdict};
 
-use crate::judge::generators::KEYS;
 use crate::judge::scenarios::{create_with_retention, published};
 use crate::judge::{ALICE, BRIEF_MS, TOPIC};
 
@@ -40,25 +39,20 @@ pub fn require_acknowledge_and_leave(property: &mut PropertyRunner<Script>, verd
     property.require_progress(verdict, departure)
 }
 
-/// Turns a passing `verdict` into a failure if `publish` puts every message at offset 0 of
-/// partition 0.
-pub fn require_storage(property: &mut PropertyRunner<Script>, verdict: Verdict) -> Verdict {
-    let mut script = vec![create(TOPIC, 4)];
-    script.extend((0..KEYS).map(|key| publish(TOPIC, Some(key))));
-
-    let is_elsewhere = |response: &Response| match response {
-        Response::publish(Ok(receipt)) => receipt.partition != 0 || receipt.offset != 0,
-        _ => false,
-    };
-    let progress = Progress::new(&script, "all messages are at offset 0 of partition 0", is_elsewhere);
-    property.require_progress(verdict, progress)
-}
-
 /// Turns a passing `verdict` into a failure unless a cleanup removes an expired message.
 pub fn require_expiry(property: &mut PropertyRunner<Script>, verdict: Verdict) -> Verdict {
     let script = [create_with_retention(TOPIC, BRIEF_MS), publish(TOPIC, None), cleanup()];
 
     let is_removal = |response: &Response| matches!(response, Response::cleanup(1..));
     let progress = Progress::new(&script, "the expired message is not removed", is_removal);
+    property.require_progress(verdict, progress)
+}
+
+/// Turns a passing `verdict` into a failure unless a member can reject a message that it holds.
+pub fn require_rejection(property: &mut PropertyRunner<Script>, verdict: Verdict) -> Verdict {
+    let script = published(1, &[poll(ALICE, 1), nack(ALICE)]);
+
+    let is_rejected = |response: &Response| *response == Response::nack(Ok(()));
+    let progress = Progress::new(&script, "`nack` is refused", is_rejected);
     property.require_progress(verdict, progress)
 }

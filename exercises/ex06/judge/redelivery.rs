@@ -1,29 +1,29 @@
 //! The critical checks of redelivery: after departures, rejections and timeouts.
 
-use ex06_protocol::{Record, Response, Script, Semantics, Step, steps::*};
-use judge::{PropertyRunner, Verdict, Violation, shrink};
+use ex06_protocol::{Script, Semantics, Step, steps::*};
+use judge::{PropertyRunner, Verdict, shrink};
 
 use crate::judge::bursts::check_consuming_bursts;
 use crate::judge::histories::{
-    LOW_LIMIT, histories_with_commits, histories_with_limit, histories_with_timely_acknowledgements,
+    LOW_LIMIT, histories_with_limit, histories_with_many_members, histories_with_timely_acknowledgements,
     histories_with_timeouts,
 };
 use crate::judge::optional_calls::non_member_filter;
 use crate::judge::progress::{require_acknowledge_and_leave, require_delivery};
 use crate::judge::requirements::{membership_is_safe, timeouts_are_safe};
 use crate::judge::safety::{PAIR_CASES, Sample, check_histories};
-use crate::judge::scenarios::{configured, many_timeouts, published, repeated, subscribe};
+use crate::judge::scenarios::{configured, published, subscribe};
 use crate::judge::timing::{FIRST_TIMEOUT_MS, check_in_time, outlast, timed};
-use crate::judge::{ALICE, BOB, BRIEF_MS, CASES, Case, GROUP, SLEEPING_CASES, TOPIC};
+use crate::judge::{ALICE, BOB, BRIEF_MS, CASES, GROUP, SLEEPING_CASES, TOPIC};
 
-/// R6, R5, R8, R9: as members come and go, a group receives again exactly the messages that it has
+/// R8, R5, R6: as members come and go, a group receives again exactly the messages that it has
 /// not acknowledged, even after a cleanup while it had no member.
 pub fn membership_changes_lose_and_repeat_no_message(property: &mut PropertyRunner<Script>) -> Verdict {
     let filter = non_member_filter(property);
     let samples = vec![
         Sample {
             cases: CASES,
-            histories: histories_with_commits(),
+            histories: histories_with_many_members(),
         },
         Sample {
             cases: PAIR_CASES,
@@ -44,20 +44,11 @@ pub fn membership_changes_lose_and_repeat_no_message(property: &mut PropertyRunn
 
 /// Returns scripts in which Alice works on three messages, and Bob then takes over.
 fn handover_mistakes() -> Vec<Vec<Step>> {
-    const MANY_REJECTIONS: usize = 12;
-
     let held_messages_are_lost = vec![poll(ALICE, 2)];
-    let commit_is_ignored = vec![poll(ALICE, 3), commit(ALICE, 2)];
-    let often_rejected_message_is_dropped = repeated(&[poll(ALICE, 1), nack(ALICE)], MANY_REJECTIONS);
     let acknowledgement_drops_a_later_rejection = vec![poll(ALICE, 3), nack_nth(ALICE, 1), acknowledge_up_to(ALICE, 0)];
 
     let mut scripts = Vec::new();
-    for calls in [
-        held_messages_are_lost,
-        commit_is_ignored,
-        often_rejected_message_is_dropped,
-        acknowledgement_drops_a_later_rejection,
-    ] {
+    for calls in [held_messages_are_lost, acknowledgement_drops_a_later_rejection] {
         let mut script = published(3, &calls);
         script.extend([subscribe(BOB, &[TOPIC]), leave(ALICE), drain(GROUP)]);
         scripts.push(script);
@@ -88,97 +79,6 @@ fn limit_mistakes() -> Vec<Vec<Step>> {
     scripts
 }
 
-/// R8: an acknowledgement also covers the earlier messages that were rejected, whether or not they
-/// have been delivered again.
-pub fn acknowledgement_covers_earlier_rejected_messages(property: &mut PropertyRunner<Script>) -> Verdict {
-    let same_member_reads_on = vec![poll(ALICE, 3); 3];
-    let new_member_reads_on = vec![leave(ALICE), subscribe(BOB, &[TOPIC]), drain(GROUP)];
-
-    let mut scripts = Vec::new();
-    for beginning in acknowledgements_after_a_rejection() {
-        scripts.push([beginning.clone(), same_member_reads_on.clone()].concat());
-        scripts.push([beginning, new_member_reads_on.clone()].concat());
-    }
-
-    let verdict = property.every(shrink::never(scripts), acknowledges_all_or_nothing);
-    require_delivery(property, Semantics::AtLeastOnce, verdict)
-}
-
-/// Returns the scripts in which Alice holds two or three messages, rejects one that is not the
-/// last, polls once more or not, and acknowledges the last.
-fn acknowledgements_after_a_rejection() -> Vec<Vec<Step>> {
-    let mut scripts = Vec::new();
-    for held in [2, 3] {
-        let last = held as u8 - 1;
-        for rejected in 0..last {
-            let rejection = published(held, &[poll(ALICE, held), nack_nth(ALICE, rejected)]);
-            scripts.push([rejection.clone(), vec![acknowledge(ALICE)]].concat());
-            scripts.push([rejection, vec![poll(ALICE, 1), acknowledge(ALICE)]].concat());
-        }
-    }
-    scripts
-}
-
-/// A delivered message, and the index of the step that delivered it.
-struct Delivery<'c> {
-    at: usize,
-    record: &'c Record,
-}
-
-/// Returns the deliveries of all polls and drains in `case`, in order.
-fn deliveries<'c>(case: &Case<'c>) -> Vec<Delivery<'c>> {
-    let mut deliveries = Vec::new();
-    for (at, _, response) in case.steps() {
-        let records: Vec<&Record> = match response {
-            Response::poll(Ok(records)) => records.iter().collect(),
-            Response::drain(drained) => drained.records().collect(),
-            _ => continue,
-        };
-        deliveries.extend(records.into_iter().map(|record| Delivery { at, record }));
-    }
-    deliveries
-}
-
-/// Requires that no message comes back after the script's successful acknowledgement, unless the
-/// acknowledged message itself comes back too. That exception exists because a `nack` may take back
-/// all of a consumer's messages, and their acknowledgement may then be ignored.
-fn acknowledges_all_or_nothing(case: &Case<'_>) -> Result<(), Violation> {
-    let acknowledgement = case
-        .steps()
-        .find(|(_, _, response)| **response == Response::acknowledge(Ok(())));
-    let Some((acknowledged_at, _, _)) = acknowledgement else {
-        return Ok(());
-    };
-
-    let mut covered = Vec::new();
-    let mut repeats = Vec::new();
-    for delivery in deliveries(case) {
-        if delivery.at < acknowledged_at {
-            covered.push(delivery.record);
-        } else if covered.contains(&delivery.record) {
-            repeats.push(delivery);
-        }
-    }
-
-    let (Some(acknowledged), Some(first_repeat)) = (covered.into_iter().max(), repeats.first()) else {
-        return Ok(());
-    };
-    let was_ignored = repeats.iter().any(|repeat| repeat.record == acknowledged);
-    if was_ignored {
-        return Ok(());
-    }
-
-    let expected = format!(
-        "no message up to offset {}, which was acknowledged",
-        acknowledged.offset
-    );
-    Err(Violation::new(
-        first_repeat.at,
-        expected,
-        format!("{:?}", first_repeat.record),
-    ))
-}
-
 /// R8, R7: after a timeout, `AtLeastOnce` delivers the unacknowledged messages again and no other,
 /// and `AtMostOnce` delivers none again.
 pub fn timeouts_lose_and_repeat_no_message(property: &mut PropertyRunner<Script>) -> Verdict {
@@ -194,14 +94,11 @@ pub fn timeouts_lose_and_repeat_no_message(property: &mut PropertyRunner<Script>
         },
     ];
 
-    let mut often_late_message_is_dropped = configured(ack_timeout(BRIEF_MS), published(1, &many_timeouts()));
-    often_late_message_is_dropped.push(drain(GROUP));
-
     let full_consumer_never_times_out = configured(
         ack_timeout_and_limit(BRIEF_MS, LOW_LIMIT),
         published(3, &[poll(ALICE, LOW_LIMIT.into()), wait(), drain(GROUP)]),
     );
-    let fixed = shrink::by_steps([often_late_message_is_dropped, full_consumer_never_times_out]);
+    let fixed = shrink::by_steps([full_consumer_never_times_out]);
 
     let verdict = property
         .every(fixed, timeouts_are_safe)

@@ -38,24 +38,20 @@ fn is_nack(step: &Step) -> bool {
     )
 }
 
-/// Enforces the invariants, and blames a wrong delivery on a deletion, a cleanup or reading.
+/// Enforces the invariants, and blames a wrong delivery on a cleanup or reading.
 pub fn delivery_is_safe(case: &Case<'_>) -> Result<(), Violation> {
-    let requirement = if has_step(case, |step| matches!(step, Step::delete { .. })) {
-        "R1: deleting a topic erases the groups' progress in it, and in no other topic."
-    } else if has_step(case, is_cleanup) {
-        "R13: a cleanup deletes only expired messages, and the others keep their offsets."
+    let requirement = if has_step(case, is_cleanup) {
+        "R12: a cleanup deletes only expired messages, and the others keep their offsets."
     } else {
         "R4: a group receives each message of a partition once, in offset order."
     };
     is_safe(case, requirement)
 }
 
-/// Enforces the invariants, and blames a wrong delivery on a rejection, a commit or a rebalance.
+/// Enforces the invariants, and blames a wrong delivery on a rejection or a rebalance.
 pub fn membership_is_safe(case: &Case<'_>) -> Result<(), Violation> {
     let requirement = if has_step(case, is_nack) {
         "R8: a rejected message is delivered again, before the messages that were never delivered."
-    } else if has_step(case, |step| matches!(step, Step::commit { .. }) || is_cleanup(step)) {
-        "R9: committed offsets survive departures, and the next consumer starts there."
     } else {
         "R6: whoever owns a partition receives the messages that the group has not acknowledged, and no other."
     };
@@ -73,12 +69,4 @@ pub fn timeouts_are_safe(case: &Case<'_>) -> Result<(), Violation> {
         "R8: a timeout brings back the unacknowledged messages and no other, before those never delivered."
     };
     is_safe(case, requirement)
-}
-
-/// Enforces the invariants, and blames a wrong delivery on dead letters.
-pub fn rejections_are_safe(case: &Case<'_>) -> Result<(), Violation> {
-    is_safe(
-        case,
-        "R11: a message that is not acknowledged is delivered again or becomes a dead letter.",
-    )
 }

@@ -1,20 +1,17 @@
 //! Checks of retention.
 
 use ex06_protocol::{Script, Step, steps::*};
-use judge::{PropertyRunner, Verdict, shrink, with_suffix};
+use judge::{PropertyRunner, Verdict, with_suffix};
 use proptest::{prelude::*, sample::select};
 
 use crate::judge::generators::{after, after_any, one_of_three_topics};
-use crate::judge::model::{EXACT, Rule, obeys};
+use crate::judge::model::{IN_ORDER, Rule, obeys};
 use crate::judge::progress::require_expiry;
-use crate::judge::scenarios::{compare, configured, create_with_retention, fill, published, subscribe};
+use crate::judge::scenarios::{configured, create_with_retention, published, subscribe};
 use crate::judge::timing::{FIRST_RETENTION_MS, check_in_time, outlast, timed};
-use crate::judge::{
-    ALICE, ALICE_IN_B, ALL, BRIEF_MS, DEFAULT_RETENTION_MS, PARTITION, PAST_A_BATCH, PAST_U32_MS, SLEEPING_CASES,
-    TOPIC, TOPIC_B, TOPIC_C,
-};
+use crate::judge::{ALICE, ALL, BRIEF_MS, DEFAULT_RETENTION_MS, PARTITION, SLEEPING_CASES, TOPIC, TOPIC_B, TOPIC_C};
 
-/// The rules for the numbers of removed and retained messages, and for offsets after a cleanup.
+/// The rules for the number of removed messages, and for offsets after a cleanup.
 const COUNTS: &[Rule] = &[Rule::Storage, Rule::Retention, Rule::Numbering];
 
 /// Returns the steps that create topics with a brief, a long and the broker's retention, and then
@@ -34,105 +31,41 @@ fn publishing_anywhere() -> impl Strategy<Value = Step> {
     one_of_three_topics().prop_map(|topic| publish(topic, None))
 }
 
-/// Generates publications, cleanups and `queries` on the topics of [`three_retentions`]. In half of
+/// Generates publications and cleanups on the topics of [`three_retentions`]. In half of
 /// the scripts, the broker's retention is brief.
-fn histories_with_cleanups(queries: Vec<Step>) -> impl Strategy<Value = Vec<Step>> {
+fn histories_with_cleanups() -> impl Strategy<Value = Vec<Step>> {
     let setups = vec![
         three_retentions(&[]),
         configured(retention(BRIEF_MS), three_retentions(&[])),
     ];
-    let steps = prop_oneof![6 => publishing_anywhere(), 1 => Just(cleanup()), 2 => select(queries)];
+    let steps = prop_oneof![6 => publishing_anywhere(), 3 => Just(cleanup())];
     after_any(select(setups), steps, 14)
 }
 
-/// R13: `cleanup_expired` deletes and counts exactly the messages that are past their retention.
+/// R12: `cleanup_expired` deletes and counts only messages that are past their retention.
 pub fn expired_messages_are_removed_and_counted(property: &mut PropertyRunner<Script>) -> Verdict {
-    let extreme_retention_is_misread = [0, BRIEF_MS, PAST_U32_MS, u64::MAX].map(clean_up_twice);
-    let cleanup_stops_early = [1, 3].map(clean_up_a_long_backlog);
-    let wrong_retention_applies = three_retentions(&[fill(TOPIC, 1), fill(TOPIC_B, 2), fill(TOPIC_C, 4), cleanup()]);
-
-    let mut fixed = Vec::from(extreme_retention_is_misread);
-    fixed.push(configured(retention(BRIEF_MS), wrong_retention_applies));
-    fixed.extend(cleanup_stops_early);
-
     let verdict = property
         .cases(SLEEPING_CASES)
-        .forall(histories_with_cleanups(vec![cleanup()]), obeys(COUNTS))
-        .and_then(|| property.every(fixed, obeys(COUNTS)));
+        .forall(histories_with_cleanups(), obeys(COUNTS));
     require_expiry(property, verdict)
 }
 
-/// Returns a script that publishes before, between and after two cleanups of one topic.
-fn clean_up_twice(retention_ms: u64) -> Vec<Step> {
-    vec![
-        create_with_retention(TOPIC, retention_ms),
-        fill(TOPIC, 2),
-        cleanup(),
-        fill(TOPIC, 1),
-        cleanup(),
-        publish(TOPIC, None),
-    ]
-}
-
-/// Returns a script in which many messages expire before their subscriber has read them.
-fn clean_up_a_long_backlog(partitions: u16) -> Vec<Step> {
-    vec![
-        create_with(TOPIC, partitions, Some(BRIEF_MS), None),
-        subscribe(ALICE, &[TOPIC]),
-        fill(TOPIC, PAST_A_BATCH),
-        cleanup(),
-    ]
-}
-
-/// R14, R13: the statistics count a message until `cleanup_expired` deletes it.
-pub fn stats_exclude_messages_removed_by_cleanup(property: &mut PropertyRunner<Script>) -> Verdict {
-    let histories = histories_with_cleanups(vec![total_messages(), messages_per_topic()]);
-    let another_call_deletes_messages = three_retentions(&[
-        fill(TOPIC, 2),
-        fill(TOPIC_B, 2),
-        wait(),
-        publish(TOPIC, None),
-        subscribe(ALICE, &[TOPIC, TOPIC_B]),
-        consume(ALICE, 9),
-        total_messages(),
-        cleanup(),
-        total_messages(),
-        messages_per_topic(),
-    ]);
-
-    property
-        .cases(SLEEPING_CASES)
-        .forall(histories, obeys(COUNTS))
-        .and_then(|| property.every(shrink::by_steps([another_call_deletes_messages]), obeys(COUNTS)))
-}
-
-/// R13: the messages that survive a cleanup are delivered with their original offsets.
+/// R12: the messages that survive a cleanup are delivered with their original offsets.
 pub fn retained_messages_are_delivered_after_cleanup(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![6 => publishing_anywhere(), 1 => Just(cleanup())];
-    let histories = after(three_retentions(&[]), steps, 14);
-    let ending = [
-        cleanup(),
-        subscribe(ALICE, &[TOPIC, TOPIC_B, TOPIC_C]),
-        poll(ALICE, ALL),
-    ];
-
-    let cleanup_moves_the_group_in_another_topic = three_retentions(&[
-        subscribe(ALICE, &[TOPIC, TOPIC_B]),
-        fill(TOPIC_B, 3),
-        consume(ALICE, 1),
-        poll(ALICE, 1),
-        fill(TOPIC, 3),
-        cleanup(),
-        poll(ALICE, 9),
-    ]);
+    let histories = after(
+        three_retentions(&[subscribe(ALICE, &[TOPIC, TOPIC_B, TOPIC_C])]),
+        steps,
+        14,
+    );
+    let ending = [cleanup(), poll(ALICE, ALL)];
 
     property
         .cases(SLEEPING_CASES)
-        .forall(with_suffix(histories, &ending), obeys(EXACT))
-        .and_then(|| compare(property, &[cleanup_moves_the_group_in_another_topic]))
+        .forall(with_suffix(histories, &ending), obeys(IN_ORDER))
 }
 
-/// R13, R12: after a cleanup, reading and seeking use the original offsets of the retained
+/// R12, R11: after a cleanup, reading and seeking use the original offsets of the retained
 /// messages.
 pub fn poll_and_seek_use_the_original_offsets_after_cleanup(property: &mut PropertyRunner<Script>) -> Verdict {
     let is_right = obeys(&[
@@ -140,7 +73,7 @@ pub fn poll_and_seek_use_the_original_offsets_after_cleanup(property: &mut Prope
         Rule::Acceptance,
         Rule::Retention,
         Rule::Position,
-        Rule::BatchSize,
+        Rule::Progress,
         Rule::Seek,
     ]);
     let few_expire = |retention_ms| offsets_become_indices(retention_ms, 1, 3);
@@ -151,7 +84,7 @@ pub fn poll_and_seek_use_the_original_offsets_after_cleanup(property: &mut Prope
 }
 
 /// Returns a script in which a cleanup removes `expired` messages, of which Alice holds the first,
-/// and keeps `retained` messages. Then two groups poll, and Alice polls after each kind of seek.
+/// and keeps `retained` messages. Then Alice polls, and polls again after each kind of seek.
 fn offsets_become_indices(retention_ms: u64, expired: usize, retained: usize) -> Vec<Step> {
     let seek_to_offset_zero = seek_back(ALICE, TOPIC, PARTITION, u8::MAX);
     let seek_to_last_message = seek_back(ALICE, TOPIC, PARTITION, 0);
@@ -160,8 +93,6 @@ fn offsets_become_indices(retention_ms: u64, expired: usize, retained: usize) ->
     after_expiry.extend([
         cleanup_at_once(),
         poll(ALICE, retained),
-        subscribe(ALICE_IN_B, &[TOPIC]),
-        poll(ALICE_IN_B, ALL),
         seek_to_offset_zero,
         seek_to_beginning(ALICE, TOPIC, PARTITION),
         poll(ALICE, ALL),

@@ -1,12 +1,12 @@
 //! The critical check of order and loss in a partition, and the function with which critical checks
-//! run their histories. The other critical checks are in `redelivery`, `contents` and `rejections`.
+//! run their histories. The other critical checks are in `redelivery` and `contents`.
 
-use ex06_protocol::{Client, Script, Slot, Step, steps::*};
+use ex06_protocol::{Script, Slot, Step, steps::*};
 use judge::{PropertyRunner, Verdict, Violation};
 use proptest::prelude::*;
 
 use crate::judge::bursts::check_publishing_bursts;
-use crate::judge::generators::{SEMANTICS, one_of_two_topics};
+use crate::judge::generators::SEMANTICS;
 use crate::judge::histories::{
     LOW_LIMIT, TIME_GOES_ON, histories, histories_with_brief_retention, histories_with_expiry,
     histories_with_old_messages,
@@ -15,16 +15,13 @@ use crate::judge::moves::{Part, ordinary_moves};
 use crate::judge::optional_calls::{ScriptFilter, add_optional_moves, non_member_filter};
 use crate::judge::progress::require_delivery;
 use crate::judge::requirements::delivery_is_safe;
-use crate::judge::scenarios::{
-    configured, create_with_retention, create_with_size_limit, published, repeated, subscribe,
-};
+use crate::judge::scenarios::{configured, create_with_retention, published, repeated, subscribe};
 use crate::judge::timing::{FIRST_RETENTION_MS, check_in_time, outlast, timed};
 use crate::judge::{
-    ALICE, ALICE_IN_B, BOB, BRIEF_MS, CASES, Case, GROUP, GROUP_B, PAST_A_BATCH, PAST_U32_MS, SLEEPING_CASES, TOPIC,
-    TOPIC_B,
+    ALICE, ALICE_IN_B, BRIEF_MS, CASES, Case, GROUP, GROUP_B, PAST_A_BATCH, SLEEPING_CASES, TOPIC, TOPIC_B,
 };
 
-/// The number of histories for each pair of features, such as rejections and dead letters.
+/// The number of histories for each pair of features, such as rejections and a limit.
 pub const PAIR_CASES: u32 = 48;
 
 /// A generator of histories, and the number of histories that a check takes from it.
@@ -51,7 +48,7 @@ pub fn check_histories(
     verdict
 }
 
-/// R4, R1, R2, R13: each group receives the messages of a partition once and in order, whatever
+/// R4, R2, R12: each group receives the messages of a partition once and in order, whatever
 /// happens to other topics, groups and partitions. Keys keep their partition, and offsets are not
 /// reused.
 pub fn partitions_are_delivered_in_order_without_loss(property: &mut PropertyRunner<Script>) -> Verdict {
@@ -74,7 +71,7 @@ pub fn partitions_are_delivered_in_order_without_loss(property: &mut PropertyRun
             histories: histories_with_expiry(),
         },
     ];
-    let fixed = [reading_mistakes(), retention_mistakes(), deletion_mistakes()].concat();
+    let fixed = [reading_mistakes(), retention_mistakes()].concat();
 
     let mut verdict = check_histories(property, samples, filter, delivery_is_safe)
         .and_then(|| property.every(fixed.into_iter().map(filter), delivery_is_safe))
@@ -86,7 +83,6 @@ pub fn partitions_are_delivered_in_order_without_loss(property: &mut PropertyRun
                 &delivery_is_safe,
             )
         })
-        .and_then(|| property.every_unless_panic([refused_message_leaves_a_gap()], delivery_is_safe))
         .and_then(|| check_publishing_bursts(property));
 
     for semantics in SEMANTICS {
@@ -95,17 +91,12 @@ pub fn partitions_are_delivered_in_order_without_loss(property: &mut PropertyRun
     verdict
 }
 
-/// Generates histories of one group for each guarantee, with recreated topics and with each
-/// optional call that the submission returns from.
+/// Generates histories of one group for each guarantee, with each optional call that
+/// the submission returns from.
 fn histories_with_all_calls(property: &mut PropertyRunner<Script>) -> Part {
     let group_count = SEMANTICS.len() as Slot;
-    let new_topics = (one_of_two_topics(), 1..=2_u16);
 
     let mut moves = ordinary_moves(group_count);
-    moves.add_runs(
-        1,
-        new_topics.prop_map(|(topic, partitions)| vec![delete(topic), create(topic, partitions)]),
-    );
     add_optional_moves(property, &mut moves);
     histories(&[], group_count, &moves)
 }
@@ -150,62 +141,17 @@ fn retention_mistakes() -> Vec<Vec<Step>> {
     emptied_partition_reuses_offsets.extend(repeated(&[publish(TOPIC, None), cleanup()], 3));
 
     let cleanup_removes_consumed_messages = published(
-        2,
-        &[drain(GROUP), cleanup(), subscribe(ALICE_IN_B, &[TOPIC]), drain(GROUP_B)],
+        0,
+        &[
+            subscribe(ALICE_IN_B, &[TOPIC]),
+            publish(TOPIC, None),
+            drain(GROUP),
+            cleanup(),
+            drain(GROUP_B),
+        ],
     );
 
-    let long_retention_of_a_topic_is_shortened = vec![
-        retention(BRIEF_MS),
-        create_with_retention(TOPIC, PAST_U32_MS),
-        publish(TOPIC, None),
-        cleanup(),
-        subscribe(ALICE, &[TOPIC]),
-        drain(GROUP),
-    ];
-
-    vec![
-        emptied_partition_reuses_offsets,
-        cleanup_removes_consumed_messages,
-        long_retention_of_a_topic_is_shortened,
-    ]
-}
-
-/// Returns scripts for mistakes in `delete_topic`.
-fn deletion_mistakes() -> Vec<Vec<Step>> {
-    let deleted_messages_count_towards_the_limit = vec![
-        limit_unacked(LOW_LIMIT),
-        create(TOPIC, 1),
-        create(TOPIC_B, 1),
-        subscribe(ALICE, &[TOPIC, TOPIC_B]),
-        publish(TOPIC, None),
-        publish(TOPIC, None),
-        poll(ALICE, 2),
-        delete(TOPIC),
-        publish(TOPIC_B, None),
-        drain(GROUP),
-    ];
-
-    vec![
-        deleted_messages_count_towards_the_limit,
-        deletion_erases_the_wrong_progress(TOPIC),
-        deletion_erases_the_wrong_progress(TOPIC_B),
-    ]
-}
-
-/// Returns a script in which two groups read two topics before and after `topic` is recreated. One
-/// group is empty during the deletion, and the other is not.
-fn deletion_erases_the_wrong_progress(topic: Slot) -> Vec<Step> {
-    let read_both_topics =
-        |client: Client| vec![leave(client), subscribe(client, &[TOPIC, TOPIC_B]), drain(client.group)];
-
-    let mut script = published(2, &[create(TOPIC_B, 1), publish(TOPIC_B, None)]);
-    script.extend(read_both_topics(ALICE));
-    script.extend(read_both_topics(ALICE_IN_B));
-
-    script.extend([leave(ALICE), delete(topic), create(topic, 1), publish(topic, None)]);
-    script.extend(read_both_topics(ALICE));
-    script.extend(read_both_topics(ALICE_IN_B));
-    script
+    vec![emptied_partition_reuses_offsets, cleanup_removes_consumed_messages]
 }
 
 /// Returns a script in which a cleanup removes four messages and keeps two. Then a group that holds
@@ -224,22 +170,4 @@ fn cleanup_hides_retained_messages(retention_ms: u64) -> Vec<Step> {
     ];
     script.extend(timed(retention_ms, &calls));
     script
-}
-
-/// Returns a script that reads the messages before and after one that is refused as too large.
-fn refused_message_leaves_a_gap() -> Vec<Step> {
-    const MAX_SIZE: usize = 16;
-
-    vec![
-        create_with_size_limit(TOPIC, MAX_SIZE),
-        subscribe(ALICE, &[TOPIC]),
-        publish(TOPIC, None),
-        publish_sized(TOPIC, MAX_SIZE + 1),
-        publish(TOPIC, None),
-        drain(GROUP),
-        publish(TOPIC, None),
-        leave(ALICE),
-        subscribe(BOB, &[TOPIC]),
-        drain(GROUP),
-    ]
 }

@@ -36,15 +36,7 @@ pub fn empty_topic() -> Vec<Step> {
     vec![create(TOPIC, 1), subscribe(ALICE, &[TOPIC])]
 }
 
-/// Returns [`empty_topic`], a batch of `count` messages, and then `rest`.
-pub fn one_topic(count: usize, rest: &[Step]) -> Vec<Step> {
-    let mut script = empty_topic();
-    script.push(fill(TOPIC, count));
-    script.extend_from_slice(rest);
-    script
-}
-
-/// Like [`one_topic`], but publishes the messages one by one, which needs only core operations.
+/// Returns [`empty_topic`], the publication of `count` messages, and then `rest`.
 pub fn published(count: usize, rest: &[Step]) -> Vec<Step> {
     let mut script = empty_topic();
     script.extend(vec![publish(TOPIC, None); count]);
@@ -58,9 +50,9 @@ pub fn two_topics(count: usize, rest: &[Step]) -> Vec<Step> {
         create(TOPIC, 1),
         create(TOPIC_B, 1),
         subscribe(ALICE, &[TOPIC, TOPIC_B]),
-        fill(TOPIC, count),
-        fill(TOPIC_B, count),
     ];
+    script.extend(vec![publish(TOPIC, None); count]);
+    script.extend(vec![publish(TOPIC_B, None); count]);
     script.extend_from_slice(rest);
     script
 }
@@ -76,17 +68,9 @@ pub fn repeated(steps: &[Step], times: usize) -> Vec<Step> {
     vec![steps; times].concat()
 }
 
-/// Returns steps in which Alice lets a message time out more often than a group may reject it. The
-/// broker's timeout must be brief.
-pub fn many_timeouts() -> Vec<Step> {
-    const TIMEOUTS: usize = 7;
-
-    repeated(&[poll(ALICE, 1), wait()], TIMEOUTS)
-}
-
 /// Returns message contents that do not survive trimming, case folding or UTF-8 conversion.
 pub fn unusual_contents() -> Contents {
-    let headers = [("Trace-ID", " A "), ("trace-id", ""), ("", "é")];
+    let headers = [("Trace-ID", " A "), ("trace-id", "")];
     Contents {
         key: Some(vec![255, 0]),
         payload: vec![0, 200, b' ', 0],

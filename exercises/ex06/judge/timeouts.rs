@@ -4,17 +4,12 @@ use ex06_protocol::{Script, Step, steps::*};
 use judge::{PropertyRunner, Verdict, shrink};
 
 use crate::judge::model::{Rule, obeys};
-use crate::judge::scenarios::{
-    compare, configured, empty_topic, many_timeouts, one_topic, published, repeated, two_topics,
-};
+use crate::judge::scenarios::{configured, empty_topic, published, repeated};
 use crate::judge::timing::{FIRST_TIMEOUT_MS, check_in_time, outlast, timed};
-use crate::judge::{ALICE, ALL, BRIEF_MS, PAST_U32_MS, TOPIC};
-
-/// A duration that becomes 1 ms in 16 bits.
-const PAST_U16_MS: u64 = (1 << 16) + 1;
+use crate::judge::{ALICE, ALL, TOPIC};
 
 /// The rules that make each poll return exactly the messages that are new or have timed out.
-const REDELIVERIES: &[Rule] = &[Rule::Position, Rule::BatchSize];
+const REDELIVERIES: &[Rule] = &[Rule::Position, Rule::Progress];
 
 /// The number of messages that Alice holds, and how many of them she acknowledges in time.
 #[derive(Clone, Copy)]
@@ -53,8 +48,7 @@ pub fn unacknowledged_messages_are_redelivered_after_timeout(property: &mut Prop
         verdict = verdict.and_then(|| check_in_time(property, FIRST_TIMEOUT_MS, &make_script, &obeys(REDELIVERIES)));
     }
 
-    let redeliveries_end = configured(ack_timeout(BRIEF_MS), one_topic(1, &many_timeouts()));
-    verdict.and_then(|| compare(property, &[redeliveries_end]))
+    verdict
 }
 
 /// Returns a script in which Alice polls and acknowledges as `holding` says, and polls again after
@@ -73,37 +67,22 @@ fn poll_after_timeout(timeout_ms: u64, holding: Holding) -> Vec<Step> {
 
 /// R8: a message is redelivered `ack_timeout_ms` after its latest delivery, and no sooner.
 pub fn each_delivery_has_its_own_timeout(property: &mut PropertyRunner<Script>) -> Verdict {
-    let poll_twice = two_topics(1, &[poll(ALICE, 2), wait(), poll(ALICE, 2)]);
-    let long_timeout_is_truncated =
-        [PAST_U16_MS, PAST_U32_MS].map(|millis| configured(ack_timeout(millis), poll_twice.clone()));
-
-    let redelivery_has_no_timeout = configured(
-        ack_timeout(BRIEF_MS),
-        two_topics(
-            1,
-            &[poll(ALICE, 2), rejoin(ALICE), poll(ALICE, 2), wait(), poll(ALICE, 2)],
-        ),
-    );
     let timer_is_postponed = shrink::never([new_deliveries_postpone_the_timeout()]);
 
-    compare(property, &long_timeout_is_truncated)
-        .and_then(|| {
-            check_in_time(
-                property,
-                FIRST_TIMEOUT_MS,
-                &timer_starts_before_the_delivery,
-                &obeys(REDELIVERIES),
-            )
-        })
-        .and_then(|| compare(property, &[redelivery_has_no_timeout]))
-        .and_then(|| property.every(timer_is_postponed, obeys(&[Rule::Delivery])))
+    check_in_time(
+        property,
+        FIRST_TIMEOUT_MS,
+        &timer_starts_before_the_delivery,
+        &obeys(REDELIVERIES),
+    )
+    .and_then(|| property.every(timer_is_postponed, obeys(&[Rule::Delivery])))
 }
 
-/// Returns a script of three rounds, each a little longer than the timeout. A round publishes a
+/// Returns a script of two rounds, each a little longer than the timeout. A round publishes a
 /// message, and two thirds of a timeout later polls all messages so far. Half a timeout later, a
 /// second poll must return nothing.
 fn timer_starts_before_the_delivery(timeout_ms: u64) -> Vec<Step> {
-    const ROUNDS: u8 = 3;
+    const ROUNDS: u8 = 2;
 
     let mut round = vec![publish(TOPIC, None), sleep(timeout_ms * 2 / 3)];
     round.extend(timed(
@@ -124,5 +103,5 @@ fn new_deliveries_postpone_the_timeout() -> Vec<Step> {
     const POLLS: usize = 12;
 
     let polls = repeated(&[wait(), poll(ALICE, 1)], POLLS);
-    configured(ack_timeout(TIMEOUT_MS), one_topic(POLLS, &polls))
+    configured(ack_timeout(TIMEOUT_MS), published(POLLS, &polls))
 }

@@ -42,7 +42,13 @@ pub struct BrokerConfig {
 
 impl Default for BrokerConfig {
     fn default() -> Self {
-        todo!()
+        Self {
+            default_partitions: 4,
+            retention_ms: 86_400_000,
+            max_message_size: 1_048_576,
+            ack_timeout_ms: 30_000,
+            max_unacked_messages: 1000,
+        }
     }
 }
 
@@ -90,9 +96,9 @@ pub struct ConsumedMessage {
 pub struct TopicConfig {
     /// The name.
     pub name: TopicId,
-    /// The number of partitions; 0 means the broker's default (R1).
+    /// The number of partitions; 0 means the broker's default.
     pub partitions: u32,
-    /// The retention time, if it overrides the broker's (R13).
+    /// The retention time, if it overrides the broker's (R12).
     pub retention_ms: Option<u64>,
     /// The maximum message size, if it overrides the broker's (R3).
     pub max_message_size: Option<usize>,
@@ -111,7 +117,7 @@ pub struct PublishResult {
     pub message_id: MessageId,
 }
 
-/// Statistics on the broker's contents (R14).
+/// Statistics on the broker's contents (R13).
 #[derive(Debug, Clone)]
 pub struct BrokerStats {
     /// The number of retained messages.
@@ -255,7 +261,7 @@ impl MessageBroker {
         todo!()
     }
 
-    /// Rejects messages (R8, R11).
+    /// Rejects messages (R8).
     pub fn nack(
         &mut self,
         _group_id: &ConsumerGroupId,
@@ -280,7 +286,7 @@ impl MessageBroker {
         todo!()
     }
 
-    /// Resumes reading at an offset (R12).
+    /// Resumes reading at an offset (R11).
     pub fn seek(
         &mut self,
         _group_id: &ConsumerGroupId,
@@ -292,7 +298,7 @@ impl MessageBroker {
         todo!()
     }
 
-    /// Resumes reading at the first retained message (R12).
+    /// Resumes reading at the first retained message (R11).
     pub fn seek_to_beginning(
         &mut self,
         _group_id: &ConsumerGroupId,
@@ -303,7 +309,7 @@ impl MessageBroker {
         todo!()
     }
 
-    /// Resumes reading at the next message to be published (R12).
+    /// Resumes reading at the next message to be published (R11).
     pub fn seek_to_end(
         &mut self,
         _group_id: &ConsumerGroupId,
@@ -314,12 +320,12 @@ impl MessageBroker {
         todo!()
     }
 
-    /// Deletes the expired messages and returns their number (R13).
+    /// Deletes the expired messages and returns their number (R12).
     pub fn cleanup_expired(&mut self) -> usize {
         todo!()
     }
 
-    /// Returns statistics on the broker's contents (R14).
+    /// Returns statistics on the broker's contents (R13).
     pub fn stats(&self) -> BrokerStats {
         todo!()
     }

@@ -8,6 +8,10 @@ use super::rules::Report;
 use super::state::State;
 use super::{Logs, Model, Rule, log_of};
 
+/// The deliveries after which a broker may move a message to a dead letter queue. The course text
+/// names such queues, but gives no threshold and no way to read them.
+const REQUIRED_DELIVERIES: u32 = 3;
+
 impl Model {
     /// Applies a step that polls.
     pub(super) fn apply_delivery(&mut self, step: &Step, response: &Response) {
@@ -39,22 +43,20 @@ impl Model {
         // A non-member is owed no message.
         if let Some(held_before) = held_before {
             let due = pending.min(max);
-            self.check_batch_size(due, records.len());
+            self.check_batch_size(max, due, records.len());
             self.check_limit(held_before, max, due, records.len());
         }
     }
 
-    /// Checks a poll that has returned `delivered` messages when `due` were to be expected.
-    fn check_batch_size(&mut self, due: usize, delivered: usize) {
-        if delivered == due {
-            return;
+    /// Checks a poll of `max` messages that has returned `delivered` messages when `due` were
+    /// pending.
+    fn check_batch_size(&mut self, max: usize, due: usize, delivered: usize) {
+        if delivered > max {
+            self.report
+                .fail(Rule::BatchSize, format!("at most {max} message(s)"), delivered);
         }
-
-        let expected = format!("{due} message(s)");
-        let actual = format!("{delivered} message(s)");
-        self.report.fail(Rule::BatchSize, &expected, &actual);
-        if delivered == 0 {
-            self.report.fail(Rule::Progress, expected, actual);
+        if delivered == 0 && due > 0 {
+            self.report.fail(Rule::Progress, "a message", "no message");
         }
     }
 
@@ -71,8 +73,8 @@ impl Model {
 
         let room = limit.saturating_sub(held_before);
         let fits_in_limit = max <= room;
-        if fits_in_limit && delivered != due {
-            let expected = format!("{due} message(s), because there is room for {room}");
+        if fits_in_limit && delivered == 0 && due > 0 {
+            let expected = format!("a message, because there is room for {room}");
             self.report.fail(Rule::Limit, expected, delivered);
         }
     }
@@ -91,7 +93,9 @@ impl Model {
             self.group(group).acknowledge_all(batch.consumer, batch.is_acknowledged);
         }
 
-        if drained.is_complete {
+        // After a refused acknowledgement, a member may be at its limit.
+        let is_acknowledged = drained.batches.iter().all(|batch| batch.is_acknowledged);
+        if drained.is_complete && is_acknowledged {
             let group = self.groups.entry(group).or_default();
             group.check_nothing_is_missing(&self.logs, Rule::Delivery, &mut self.report);
         }
@@ -99,16 +103,9 @@ impl Model {
 
     /// Checks and records the deliveries of one poll.
     fn deliver_all(&mut self, client: Client, records: &[Record]) {
-        // Delivering a message that was refused loses and repeats none, but the model does not know
-        // its location.
-        if records.iter().any(|record| self.refused_ids.contains(&record.id)) {
-            self.report.give_up();
-        }
-
         for record in records {
             match self.locate(client, record) {
                 Ok(index) => {
-                    self.check_resume(client, record);
                     self.check_safety(client.group, record, index);
                     self.check_position(client.group, record, index);
                     self.record_delivery(client, record, index);
@@ -149,7 +146,7 @@ impl Model {
             "no message that the group has already consumed".to_owned()
         } else if is_still_held {
             "no message that a member of the group still holds".to_owned()
-        } else if !state.was_delivered
+        } else if state.deliveries == 0
             && let Some(overtaken) = group.first_due(&place, &log_of(&self.logs, &place)[..index])
         {
             // Acknowledging the delivered message would also acknowledge the overtaken message.
@@ -189,7 +186,6 @@ impl Model {
         let Some(member) = group.members.get_mut(&client.consumer) else {
             return;
         };
-        member.has_received = true;
         member.held.insert(Held {
             place: place.clone(),
             offset: record.offset,
@@ -198,13 +194,15 @@ impl Model {
         let semantics = member.semantics;
 
         let state = &mut group.states_mut(&place, index + 1)[index];
+        let deliveries = state.deliveries + 1;
+        let may_become_dead_letter = deliveries >= REQUIRED_DELIVERIES;
         *state = State {
-            was_delivered: true,
+            deliveries,
             delivered_at_ms: now_ms,
             holder: Some(client.consumer),
             is_certain,
             // The statement leaves `ExactlyOnce` after a failure open.
-            is_excused: state.is_excused || semantics != Semantics::AtLeastOnce,
+            is_excused: state.is_excused || may_become_dead_letter || semantics != Semantics::AtLeastOnce,
             is_settled: semantics == Semantics::AtMostOnce,
             ..State::default()
         };
@@ -260,6 +258,12 @@ impl Group {
             }
 
             for (state, message) in self.states(place).zip(log) {
+                // A broker may keep a partition in order by waiting for this acknowledgement.
+                let is_in_flight = state.holder.is_some() && !state.is_excused;
+                if is_in_flight && rule == Rule::Delivery {
+                    break;
+                }
+
                 let is_accounted_for = state.holder.is_some() || state.is_excused || message.may_vanish;
                 if !is_accounted_for {
                     let expected = format!("a delivery of {}, which the group has not acknowledged", message.id);

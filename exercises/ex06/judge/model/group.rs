@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use ex06_protocol::{Place, Semantics, Slot};
 
-use super::is_in_topic;
 use super::state::State;
+use super::{Logs, is_in_topic};
 
 /// A message that the driver counts as held. The order is that of the driver.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
@@ -24,8 +24,6 @@ pub(super) struct Member {
     /// member may or may not read it.
     pub deleted_topics: BTreeSet<String>,
     pub held: BTreeSet<Held>,
-    /// Whether the member has received a message since it joined.
-    pub has_received: bool,
 }
 
 impl Member {
@@ -35,19 +33,15 @@ impl Member {
     }
 }
 
-/// A group's last commit in one partition, with the offset that the call named.
-#[derive(Clone, Copy)]
-pub(super) enum LastCommit {
-    Acknowledged(u64),
-    Committed(u64),
-}
-
 #[derive(Default)]
 pub(super) struct Group {
     /// Whether any consumer has ever joined the group.
     pub was_joined: bool,
     pub members: BTreeMap<Slot, Member>,
-    pub last_commits: BTreeMap<Place, LastCommit>,
+    /// The offset that `commit_offsets` named last in each partition.
+    pub last_commits: BTreeMap<Place, u64>,
+    /// The topics to which some member has ever subscribed.
+    known_topics: BTreeSet<String>,
     /// For each partition, the states of its first messages. Later messages have the default state.
     states: BTreeMap<Place, Vec<State>>,
 }
@@ -99,6 +93,20 @@ impl Group {
         }
     }
 
+    /// Lets the group skip the existing messages of those `topics` that are new to the group. A
+    /// group may start at either end of a partition.
+    pub fn excuse_backlog(&mut self, topics: &BTreeSet<String>, logs: &Logs) {
+        for (place, log) in logs {
+            let (topic, _) = place;
+            if topics.contains(topic) && !self.known_topics.contains(topic) {
+                for state in self.states_mut(place, log.len()) {
+                    state.is_excused = true;
+                }
+            }
+        }
+        self.known_topics.extend(topics.iter().cloned());
+    }
+
     /// Adds a member, which may take partitions from the others.
     pub fn join(&mut self, consumer: Slot, topics: BTreeSet<String>, semantics: Semantics) {
         let member = Member {
@@ -106,7 +114,6 @@ impl Group {
             topics,
             deleted_topics: BTreeSet::new(),
             held: BTreeSet::new(),
-            has_received: false,
         };
         self.members.insert(consumer, member);
 
@@ -134,6 +141,7 @@ impl Group {
 
     /// Erases the group's progress in a deleted topic.
     pub fn forget_topic(&mut self, topic: &str) {
+        self.known_topics.remove(topic);
         self.states.retain(|place, _| !is_in_topic(place, topic));
         self.last_commits.retain(|place, _| !is_in_topic(place, topic));
 

@@ -21,7 +21,7 @@ pub(super) struct Message {
     /// The model's time at its publication.
     published_at_ms: u64,
     pub retention_ms: u64,
-    /// Whether its deliveries may stop at any time, because it expires or becomes a dead letter.
+    /// Whether its deliveries may stop at any time, because it expires.
     pub may_vanish: bool,
     /// Whether a cleanup has certainly removed the message.
     pub is_removed: bool,
@@ -38,7 +38,7 @@ struct Publication<'s> {
 }
 
 impl Model {
-    /// Applies a step that creates, deletes, cleans up or counts topics and their messages.
+    /// Applies a step that creates, deletes or cleans up topics.
     pub(super) fn apply_topic_call(&mut self, step: &Step, response: &Response) {
         match (step, response) {
             (Step::create { topic, partitions }, Response::create(Ok(()))) => {
@@ -64,21 +64,8 @@ impl Model {
             (Step::delete { topic }, Response::delete(Ok(()))) => self.delete_topic(*topic),
             (_, Response::cleanup(count) | Response::cleanup_at_once(count)) => {
                 let expired = self.remove_expired();
-                if *count != expired {
+                if *count > expired {
                     self.report.fail(Rule::Retention, expired, count);
-                }
-            }
-            (_, Response::total_messages(total)) => {
-                let retained: u64 = self.retained_per_topic().values().sum();
-                if *total != retained {
-                    self.report.fail(Rule::Retention, retained, total);
-                }
-            }
-            (_, Response::messages_per_topic(counts)) => {
-                let retained = Vec::from_iter(self.retained_per_topic());
-                if *counts != retained {
-                    self.report
-                        .fail(Rule::Retention, format!("{retained:?}"), format!("{counts:?}"));
                 }
             }
             _ => {}
@@ -124,18 +111,6 @@ impl Model {
         count
     }
 
-    /// Counts the retained messages of each topic that has any.
-    fn retained_per_topic(&self) -> BTreeMap<String, u64> {
-        let mut counts = BTreeMap::new();
-        for ((topic, _), log) in &self.logs {
-            let retained = log.iter().filter(|message| !message.is_removed).count() as u64;
-            if retained > 0 {
-                *counts.entry(topic.clone()).or_default() += retained;
-            }
-        }
-        counts
-    }
-
     /// Applies a step that publishes messages.
     pub(super) fn apply_publication(&mut self, step: &Step, response: &Response) {
         match (step, response) {
@@ -152,12 +127,6 @@ impl Model {
                 is_old: false,
                 receipts: receipts.as_deref(),
             }),
-            (_, Response::publish_sized(Err(_))) => self.refuse_messages(1),
-            (Step::publish_batch_sized { sizes, .. }, Response::publish_batch_sized(Err(_))) => {
-                self.refuse_messages(sizes.len());
-            }
-            // These responses do not show where the messages are.
-            (_, Response::publish_sized(Ok(())) | Response::publish_batch_sized(Ok(()))) => self.report.give_up(),
             _ => {}
         }
     }
@@ -167,12 +136,6 @@ impl Model {
         let first = self.message_count + 1;
         self.message_count += count;
         (first..first + count).map(message_id).collect()
-    }
-
-    /// Records that a call with the next `count` messages was refused as too large.
-    fn refuse_messages(&mut self, count: usize) {
-        let ids = self.take_ids(count);
-        self.refused_ids.extend(ids);
     }
 
     /// Checks the receipts of a publication, and appends its messages to the logs.
@@ -205,7 +168,7 @@ impl Model {
             }
 
             let message = Message {
-                may_vanish: may_expire || self.dead_letters.contains(&id),
+                may_vanish: may_expire,
                 id,
                 offset: receipt.offset,
                 published_at_ms: self.clock.now_ms,

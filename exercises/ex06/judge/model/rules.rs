@@ -24,7 +24,7 @@ pub enum Rule {
     Position,
     /// A poll returns a message if one is pending.
     Progress,
-    /// A poll returns all pending messages, up to `max_messages`.
+    /// A poll returns at most `max_messages` messages.
     BatchSize,
     /// A consumer can hold `max_unacked_messages` messages, and no more.
     Limit,
@@ -33,13 +33,11 @@ pub enum Rule {
     Numbering,
     /// Publishing returns the ID and the location of each message, or `TopicNotFound`.
     Receipt,
-    /// A cleanup removes exactly the expired messages, and the statistics count the others.
+    /// A cleanup counts only expired messages. Other calls may have removed some of them before.
     Retention,
 
     /// `get_committed_offsets` returns the last commit in each partition.
     Commit,
-    /// The first delivery to a new member starts at the last commit.
-    Resume,
 
     /// A new topic can be created, and accepts each message.
     Storage,
@@ -60,8 +58,8 @@ pub const NOTHING_LOST: &[Rule] = &[Rule::Delivery, Rule::Completion];
 /// The rules for groups with one member at a time, whose polls may return short batches.
 pub const IN_ORDER: &[Rule] = &[Rule::Position, Rule::Progress, Rule::Acceptance];
 
-/// The rules for groups with one member at a time, whose polls must return full batches.
-pub const EXACT: &[Rule] = &[Rule::Position, Rule::BatchSize, Rule::Acceptance, Rule::Seek];
+/// The rules of [`IN_ORDER`], for scripts that seek.
+pub const SEEKING: &[Rule] = &[Rule::Position, Rule::Progress, Rule::Acceptance, Rule::Seek];
 
 /// A rule, and how a case breaks it.
 pub struct BrokenRule {

@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use ex06_protocol::{Response, Slot, Step};
 
 use super::Model;
-use super::group::{Group, Held, LastCommit};
+use super::group::{Group, Held};
 
 impl Model {
     /// Applies a step that acknowledges, rejects or commits.
@@ -113,8 +113,6 @@ impl Group {
         }
 
         self.excuse_up_to(consumer, last);
-        self.last_commits
-            .insert(last.place.clone(), LastCommit::Acknowledged(last.offset));
     }
 
     /// Records that `consumer` has tried to acknowledge or commit the message `last`. Whatever the
@@ -153,7 +151,7 @@ impl Group {
         self.reopen_from(&last.place, last.index);
 
         if is_accepted {
-            self.last_commits.insert(last.place, LastCommit::Committed(last.offset));
+            self.last_commits.insert(last.place, last.offset);
         }
     }
 

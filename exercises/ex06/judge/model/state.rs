@@ -5,7 +5,7 @@ use ex06_protocol::Slot;
 /// The state of one message in one group. The default is that of a message never delivered.
 #[derive(Clone, Copy, Default)]
 pub(super) struct State {
-    pub was_delivered: bool,
+    pub deliveries: u32,
     /// The model's time at the last delivery.
     pub delivered_at_ms: u64,
     /// The consumer that received the message last, until that consumer rejects it or leaves, or
@@ -38,7 +38,7 @@ impl State {
     /// Returns whether the message must come before any later message of its partition that was
     /// never delivered.
     pub fn is_due(&self) -> bool {
-        let is_waiting = !self.was_delivered || self.is_owed || self.is_overdue;
+        let is_waiting = self.deliveries == 0 || self.is_owed || self.is_overdue;
         is_waiting && !self.is_excused
     }
 
