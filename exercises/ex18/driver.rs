@@ -11,13 +11,14 @@ mod redis;
 mod stream_groups;
 
 use ex18_protocol::{
-    Accepted, Delivery, Drained, Envelope, IDLE_SECONDS, Op, Outcome, Pending, Queues, Received, Record, Reset, Slot,
-    StreamId, Waited,
+    Accepted, Drained, Envelope, IDLE_SECONDS, Op, Outcome, Pending, Queues, Received, Record, Reset, Slot, StreamId,
+    Waited,
 };
 use runner::aio::{Flavor, Runtime};
 use runner::schedule::{Raced, Schedule};
 use std::collections::BTreeMap;
 use std::mem;
+use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::Duration;
 
 /// The time limit when no message is due.
@@ -28,6 +29,8 @@ const LONG_TIMEOUT: Duration = Duration::from_secs(1);
 /// One instance of each system.
 pub struct Driver {
     runtime: Runtime,
+    /// A host name that no other script uses, since clients of one address may share a server.
+    host: String,
     kafka: kafka::Kafka,
     nats: nats::Nats,
     rabbit: rabbit::Rabbit,
@@ -39,7 +42,10 @@ pub struct Driver {
 
 impl Default for Driver {
     fn default() -> Self {
+        static SCRIPTS: AtomicU32 = AtomicU32::new(0);
+
         Self {
+            host: format!("host{}", SCRIPTS.fetch_add(1, Ordering::Relaxed)),
             runtime: Runtime::new(Flavor::Paused),
             kafka: kafka::Kafka::default(),
             nats: nats::Nats::default(),
@@ -159,16 +165,12 @@ impl Queues for Driver {
         nats::receive_all(self, subscriber)
     }
 
-    fn receive_payload(&mut self, subscriber: Slot) -> Option<Delivery> {
+    fn receive_payload(&mut self, subscriber: Slot) -> Option<Vec<u8>> {
         nats::receive_payload(self, subscriber)
     }
 
     fn receive_meanwhile(&mut self, subscriber: Slot, subject: Slot, delay_ms: u16) -> Option<Received> {
         nats::receive_meanwhile(self, subscriber, subject, delay_ms)
-    }
-
-    fn disconnect(&mut self) {
-        nats::disconnect(self);
     }
 
     fn declare(&mut self, queue: Slot) -> bool {
@@ -181,10 +183,6 @@ impl Queues for Driver {
 
     fn put(&mut self, queue: Slot) -> bool {
         rabbit::put(self, queue)
-    }
-
-    fn put_on_exchange(&mut self, queue: Slot, exchange: String) -> bool {
-        rabbit::put_on_exchange(self, queue, exchange)
     }
 
     fn consume(&mut self, worker: Slot, queue: Slot) -> bool {
@@ -200,39 +198,15 @@ impl Queues for Driver {
     }
 
     fn put_payload(&mut self, queue: Slot, payload: Vec<u8>) -> bool {
-        rabbit::publish(self, "", queue, &payload)
+        rabbit::publish(self, queue, &payload)
     }
 
-    fn take_payload(&mut self, worker: Slot) -> Option<Delivery> {
+    fn take_payload(&mut self, worker: Slot) -> Option<Vec<u8>> {
         rabbit::take_payload(self, worker)
     }
 
     fn take_meanwhile(&mut self, worker: Slot, queue: Slot, delay_ms: u16) -> Option<String> {
         rabbit::take_meanwhile(self, worker, queue, delay_ms)
-    }
-
-    fn take_cancelled(&mut self, worker: Slot, queue: Slot, polls: u8) -> Option<String> {
-        rabbit::take_cancelled(self, worker, queue, polls)
-    }
-
-    fn ack(&mut self, worker: Slot, number: u8) -> Accepted {
-        Accepted(rabbit::ack(self, worker, number))
-    }
-
-    fn ack_for(&mut self, worker: Slot, holder: Slot) -> Accepted {
-        Accepted(rabbit::ack_for(self, worker, holder))
-    }
-
-    fn ack_again(&mut self, worker: Slot) -> Accepted {
-        Accepted(rabbit::ack_again(self, worker))
-    }
-
-    fn ack_returned(&mut self, worker: Slot) -> Accepted {
-        Accepted(rabbit::ack_returned(self, worker))
-    }
-
-    fn drop_consumer(&mut self, worker: Slot) {
-        rabbit::drop_consumer(self, worker);
     }
 
     fn add(&mut self, stream: Slot, entries: u16) -> bool {
@@ -267,20 +241,8 @@ impl Queues for Driver {
         redis::read_several(self, streams, count)
     }
 
-    fn read_raw_id(&mut self, stream: Slot, id: String) -> bool {
-        redis::read_raw_id(self, stream, id)
-    }
-
-    fn read_unbalanced(&mut self, streams: u8, ids: u8) -> bool {
-        redis::read_unbalanced(self, streams, ids)
-    }
-
     fn group(&mut self, stream: Slot, group: Slot, start: StreamId) -> Accepted {
         Accepted(stream_groups::group(self, stream, group, start))
-    }
-
-    fn group_raw_id(&mut self, stream: Slot, start: String) -> Accepted {
-        Accepted(stream_groups::group_raw_id(self, stream, start))
     }
 
     fn group_read(&mut self, stream: Slot, group: Slot, consumer: Slot, count: Option<usize>) -> Option<Vec<u32>> {
@@ -291,24 +253,12 @@ impl Queues for Driver {
         stream_groups::group_read_all(self, stream, group)
     }
 
-    fn group_claim_all(&mut self, stream: Slot, group: Slot) -> Vec<u32> {
-        stream_groups::group_claim_all(self, stream, group)
-    }
-
     fn group_ack(&mut self, stream: Slot, group: Slot, entries: Vec<u8>) -> Option<usize> {
         stream_groups::group_ack(self, stream, group, entries)
     }
 
     fn group_claim(&mut self, stream: Slot, group: Slot, consumer: Slot, entries: Vec<u8>) -> Option<Vec<u32>> {
         stream_groups::group_claim(self, stream, group, consumer, entries)
-    }
-
-    fn ack_invalid(&mut self, entry: u8, invalid: String) -> bool {
-        stream_groups::ack_invalid(self, entry, invalid)
-    }
-
-    fn claim_invalid(&mut self, entry: u8, invalid: String) -> bool {
-        stream_groups::claim_invalid(self, entry, invalid)
     }
 
     fn pending(&mut self, stream: Slot, group: Slot) -> Option<Pending> {
@@ -321,14 +271,6 @@ impl Queues for Driver {
 
     fn described(&mut self, stream: Slot, group: Slot) -> Option<(String, String)> {
         stream_groups::described(self, stream, group)
-    }
-
-    fn start_id(&mut self, stream: Slot, group: Slot) -> Option<(u64, u64)> {
-        stream_groups::last_delivered(self, stream, group)
-    }
-
-    fn short_ids_agree(&mut self, stream: Slot) -> bool {
-        redis::short_ids_agree(self, stream)
     }
 
     fn repeat_payloads(&mut self) {
@@ -345,36 +287,16 @@ impl Queues for Driver {
         self.runtime.advance_every_clock(Duration::from_millis(1));
     }
 
-    fn poll_metadata(&mut self, consumer: Slot) -> bool {
-        kafka::poll_metadata(self, consumer)
-    }
-
-    fn disconnect_meanwhile(&mut self, subscriber: Slot) -> Option<Received> {
-        nats::disconnect_meanwhile(self, subscriber)
-    }
-
     fn send_burst(&mut self, messages: u32) -> Option<u32> {
         bursts::send(self, messages)
-    }
-
-    fn publish_burst(&mut self, messages: u32) -> Option<u32> {
-        bursts::publish(self, messages)
     }
 
     fn put_burst(&mut self, messages: u32) -> Option<u32> {
         bursts::put(self, messages)
     }
 
-    fn requeue_burst(&mut self, messages: u32) -> Option<u32> {
-        bursts::requeue(self, messages)
-    }
-
     fn add_burst(&mut self, entries: u32) -> Option<u32> {
         bursts::add(self, entries)
-    }
-
-    fn put_elsewhere(&mut self, queue: Slot) -> bool {
-        rabbit::put_elsewhere(self, queue)
     }
 
     fn while_waiting(&mut self, waiters: Vec<Op>, events: Vec<Op>) -> Vec<Outcome> {

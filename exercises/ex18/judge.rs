@@ -7,7 +7,6 @@
 //!
 //! Time is virtual. `notes.md` lists the designs that must pass.
 
-mod acknowledgements;
 mod bursts;
 mod kafka_consumers;
 mod kafka_groups;
@@ -16,7 +15,6 @@ mod kafka_timing;
 mod messages;
 mod model;
 mod nats;
-mod payloads;
 mod pending_entries;
 mod rabbit;
 mod rabbit_safety;

@@ -52,15 +52,6 @@ pub struct Envelope {
     pub payload: Vec<u8>,
 }
 
-/// A message that NATS or RabbitMQ delivered.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Delivery {
-    /// The subject or routing key.
-    pub topic: String,
-    /// The payload.
-    pub payload: Vec<u8>,
-}
-
 /// The result of a timed poll.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Waited {
@@ -95,14 +86,8 @@ pub struct Drained {
 pub enum StreamId {
     /// An ID that is this number alone.
     Number(u64),
-    /// An ID with both numbers.
-    Pair(u64, u64),
     /// The ID of the entry with this number, or of the last entry if the stream is shorter.
     Entry(u8),
-    /// The greatest ID below that of [`Self::Entry`].
-    Before(u8),
-    /// The largest ID in the millisecond of the last entry.
-    EndOfMillisecond,
     /// `$`.
     Last,
 }
@@ -140,12 +125,11 @@ fn setup_lines(script: &[Step]) -> Vec<String> {
         let variable = match *step {
             Step::join { consumer, .. } | Step::leave { consumer } => name('c', consumer),
             Step::listen { subscriber, .. } | Step::stop_listening { subscriber } => name('l', subscriber),
-            Step::consume { worker, .. } | Step::drop_consumer { worker } => name('w', worker),
             _ => continue,
         };
         let was_live = live_variables.remove(&variable);
 
-        let is_creation = matches!(step, Step::join { .. } | Step::listen { .. } | Step::consume { .. });
+        let is_creation = matches!(step, Step::join { .. } | Step::listen { .. });
         if is_creation {
             live_variables.insert(variable);
         }
@@ -187,12 +171,6 @@ pub fn key_name(key: u8) -> String {
     if key == 0 { String::new() } else { format!("key{key}") }
 }
 
-/// Returns the consumer tag of a worker: its last digit, so that `w0` and `w10` have the same tag.
-#[must_use]
-pub fn consumer_tag(worker: Slot) -> String {
-    name('w', worker % 10)
-}
-
 /// Returns a [`name`] as a string literal.
 fn quoted(letter: char, number: &Slot) -> String {
     format!("{:?}", name(letter, *number))
@@ -214,9 +192,6 @@ fn id_code(id: &StreamId) -> String {
     match id {
         StreamId::Number(number) => format!("\"{number}\""),
         StreamId::Entry(number) => format!("&ids[{number}]"),
-        StreamId::Before(number) => format!("/* just before &ids[{number}] */"),
-        StreamId::Pair(ms, seq) => format!("\"{ms}-{seq}\""),
-        StreamId::EndOfMillisecond => "&format!(\"{last_ms}-{}\", u64::MAX)".to_owned(),
         StreamId::Last => "\"$\"".to_owned(),
     }
 }
@@ -234,10 +209,11 @@ fn join_code(consumer: Slot, group: Option<Slot>, reset: Reset, topics: &[Slot])
         config += &format!(".group_id({})", quoted('g', &group));
     }
 
-    let mut code = format!("let mut c{consumer} = StreamConsumer::new({config} /* {reset:?} */, producer.topics());");
+    let mut code =
+        format!("let mut c{consumer} = StreamConsumer::new({config} /* {reset:?} */, producer.topics.clone());");
     code += &format!(" c{consumer}.subscribe(&[{}]);", quoted_list('t', topics));
     if reset == Reset::Latest {
-        code += &format!(" c{consumer}.poll(Duration::from_millis(10)).await");
+        code += &format!(" c{consumer}.poll(Duration::from_millis(2)).await");
     }
     code
 }
@@ -291,10 +267,7 @@ runner::protocol! {
             format!("producer.send({}, /* {envelope:?} */).await.is_ok()", quoted('t', topic))
         };
         /// Polls a message and returns its key and payload.
-        fn poll_payload(consumer: Slot) -> Option<Envelope> => "c{consumer}.poll(Duration::from_millis(10)).await";
-        /// Drains a consumer. Returns whether the IDs are distinct and the timestamps recent.
-        fn poll_metadata(consumer: Slot) -> bool
-            => "have_distinct_ids_and_recent_timestamps(/* all that c{consumer}.poll(..) returns */)";
+        fn poll_payload(consumer: Slot) -> Option<Envelope> => "c{consumer}.poll(Duration::from_millis(2)).await";
         /// Creates or replaces a consumer and subscribes it. With `latest`, the step omits unknown
         /// topics and polls once, because messages sent before the first poll are unspecified.
         fn join(consumer: Slot, group: Option<Slot>, reset: Reset, topics: Vec<Slot>) -> Option<Record> => {
@@ -305,10 +278,10 @@ runner::protocol! {
             format!("c{consumer}.subscribe(&[{}]);", quoted_list('t', topics))
         };
         /// Returns the next message of a consumer.
-        fn poll(consumer: Slot) -> Option<Record> => "c{consumer}.poll(Duration::from_millis(10)).await";
+        fn poll(consumer: Slot) -> Option<Record> => "c{consumer}.poll(Duration::from_millis(2)).await";
         /// Polls until the consumer gets `None` or has received `limit` messages.
         fn poll_all(consumer: Slot, limit: u16) -> Vec<Record>
-            => "while let Some(message) = c{consumer}.poll(Duration::from_millis(10)).await \
+            => "while let Some(message) = c{consumer}.poll(Duration::from_millis(2)).await \
                 {{ /* {limit} at most */ }}";
         /// Drops a consumer.
         fn leave(consumer: Slot) => "drop(c{consumer});";
@@ -343,19 +316,14 @@ runner::protocol! {
         /// Receives all waiting messages.
         fn receive_all(subscriber: Slot) -> Option<Drained>
             => "while let Ok(Some(message)) = timeout(Duration::from_millis(10), l{subscriber}.next()).await {{ .. }}";
-        /// Receives a message and returns its subject and payload.
-        fn receive_payload(subscriber: Slot) -> Option<Delivery>
+        /// Receives a message and returns its payload.
+        fn receive_payload(subscriber: Slot) -> Option<Vec<u8>>
             => "timeout(Duration::from_millis(10), l{subscriber}.next()).await";
         /// Waits for a message that is published after a delay.
         fn receive_meanwhile(subscriber: Slot, subject: Slot, delay_ms: u16) -> Option<Received> => {
             let publish = format!("client.publish({}, /* the next message */).await", quoted('s', subject));
             meanwhile_code(&format!("l{subscriber}.next()"), *delay_ms, &publish)
         };
-        /// Drops the client.
-        fn disconnect() => "drop(client);";
-        /// Drops the client while a subscription waits.
-        fn disconnect_meanwhile(subscriber: Slot) -> Option<Received>
-            => "tokio::join!(l{subscriber}.next(), async {{ sleep(..).await; drop(client) }})";
 
         /// Declares a queue.
         fn declare(queue: Slot) -> bool => { format!("channel.queue_declare({}).await.is_ok()", quoted('q', queue)) };
@@ -363,24 +331,13 @@ runner::protocol! {
         fn another_channel() => "let channel = connection.create_channel();";
         /// Publishes the next message on the default exchange.
         fn put(queue: Slot) -> bool => { format!("{}.is_ok()", put_code(queue)) };
-        /// Publishes the next message on an exchange that does not exist.
-        fn put_on_exchange(queue: Slot, exchange: String) -> bool => {
-            format!("channel.basic_publish({exchange:?}, {}, /* the next message */).await.is_ok()", quoted('q', queue))
-        };
         /// Publishes this payload on the default exchange.
         fn put_payload(queue: Slot, payload: Vec<u8>) -> bool => {
             format!("channel.basic_publish(\"\", {}, &{payload:?}).await.is_ok()", quoted('q', queue))
         };
-        /// Declares a queue on a second connection and publishes to that queue.
-        fn put_elsewhere(queue: Slot) -> bool => {
-            let queue = quoted('q', queue);
-            let connect = "let other = RabbitConnection::connect(same_uri).await?.create_channel();";
-            let publish = format!("other.basic_publish(\"\", {queue}, b\"other\").await.is_ok()");
-            format!("{connect} other.queue_declare({queue}).await?; {publish}")
-        };
-        /// Creates a consumer of a queue. An earlier consumer in this slot is dropped first.
+        /// Creates a consumer of a queue, unless the slot has one.
         fn consume(worker: Slot, queue: Slot) -> bool => {
-            let tag = consumer_tag(*worker);
+            let tag = name('w', *worker);
             format!("let w{worker} = channel.basic_consume({}, {tag:?}).await?;", quoted('q', queue))
         };
         /// Receives a message. Waiting and returning `None` both give `None`.
@@ -388,36 +345,13 @@ runner::protocol! {
         /// Receives all available messages.
         fn take_all(worker: Slot) -> Vec<String>
             => "while let Ok(Some(message)) = timeout(Duration::from_millis(10), w{worker}.next()).await {{ .. }}";
-        /// Receives a message and returns its routing key and payload.
-        fn take_payload(worker: Slot) -> Option<Delivery>
+        /// Receives a message and returns its payload.
+        fn take_payload(worker: Slot) -> Option<Vec<u8>>
             => "timeout(Duration::from_millis(10), w{worker}.next()).await";
         /// Retries `next` for a second while a message is published after a delay.
         fn take_meanwhile(worker: Slot, queue: Slot, delay_ms: u16) -> Option<String> => {
             meanwhile_code(&format!("timeout(Duration::from_secs(1), w{worker}.next())"), *delay_ms, &put_code(queue))
         };
-        /// Starts `next` and publishes the next message. If `next` is still waiting, the step polls
-        /// its future `polls` more times, and then cancels it. Returns the payload if `next`
-        /// returned.
-        fn take_cancelled(worker: Slot, queue: Slot, polls: u8) -> Option<String> => {
-            let start = format!("let mut next = Box::pin(w{worker}.next());");
-            let wait = "timeout(Duration::from_millis(10), &mut next).await;";
-            let cancel = format!("drop(next) /* unless it is ready within {polls} more polls */");
-            format!("{start} {wait} {}; {cancel}", put_code(queue))
-        };
-        /// Acknowledges a message that a consumer holds. `number` wraps around the held messages.
-        fn ack(worker: Slot, number: u8) -> Accepted
-            => "w{worker}.basic_ack(/* number {number} of those that it holds */).await.is_ok()";
-        /// Has `worker` acknowledge a message that `holder` holds.
-        fn ack_for(worker: Slot, holder: Slot) -> Accepted
-            => "w{worker}.basic_ack(/* a message that w{holder} holds */).await.is_ok()";
-        /// Repeats the last acknowledgement of a consumer.
-        fn ack_again(worker: Slot) -> Accepted => "w{worker}.basic_ack(/* the one acknowledged last */).await.is_ok()";
-        /// Acknowledges the last message that a dropped consumer held, unless `worker` holds it
-        /// now.
-        fn ack_returned(worker: Slot) -> Accepted
-            => "w{worker}.basic_ack(/* the last message that a dropped consumer held */).await.is_ok()";
-        /// Drops a consumer.
-        fn drop_consumer(worker: Slot) => "drop(w{worker});";
 
         /// Adds entries, and returns whether all were accepted.
         fn add(stream: Slot, entries: u16) -> bool => {
@@ -452,27 +386,9 @@ runner::protocol! {
             let ids: Vec<String> = streams.iter().map(|(_, after)| id_code(after)).collect();
             format!("redis.xread(&[{}], &[{}], {count:?}).await", names.join(", "), ids.join(", "))
         };
-        /// Calls `xread` with this text as the ID.
-        fn read_raw_id(stream: Slot, id: String) -> bool => {
-            format!("redis.xread(&[{}], &[{id:?}], None).await.is_ok()", quoted('x', stream))
-        };
-        /// Calls `xread` with these numbers of streams and IDs.
-        fn read_unbalanced(streams: u8, ids: u8) -> bool
-            => "redis.xread(/* {streams} streams */, &[\"0\"; {ids}], None).await.is_ok()";
-        /// Returns whether reading after `ms` and after `ms-0` agree, for the times of the last
-        /// entries.
-        fn short_ids_agree(stream: Slot) -> bool => {
-            let stream = quoted('x', stream);
-            let read_after = |id| format!("redis.xread(&[{stream}], &[{id}], None).await");
-            format!("{} == {}", read_after("ms"), read_after("ms + \"-0\""))
-        };
         /// Creates a group. The step is skipped if the stream has no entries.
         fn group(stream: Slot, group: Slot, start: StreamId) -> Accepted => {
             format!("redis.xgroup_create({}, {}).await.is_ok()", group_code(stream, group), id_code(start))
-        };
-        /// Creates the group `nonsense` with this text as its start ID.
-        fn group_raw_id(stream: Slot, start: String) -> Accepted => {
-            format!("redis.xgroup_create({}, \"nonsense\", {start:?}).await.is_ok()", quoted('x', stream))
         };
         /// Returns the numbers of the delivered entries, or `None` on error.
         fn group_read(stream: Slot, group: Slot, consumer: Slot, count: Option<usize>) -> Option<Vec<u32>> => {
@@ -484,10 +400,6 @@ runner::protocol! {
             let read = format!("redis.xreadgroup({}, \"c0\", {}, None).await", quoted('g', group), quoted('x', stream));
             format!("{read} // until it returns nothing")
         };
-        /// Claims each entry of the stream separately, and returns the entries that were pending.
-        fn group_claim_all(stream: Slot, group: Slot) -> Vec<u32> => {
-            format!("for id in &ids {{ redis.xclaim({}, \"c9\", &[id]).await; }}", group_code(stream, group))
-        };
         /// Acknowledges entries by number. A number past the end stands for an unknown ID.
         fn group_ack(stream: Slot, group: Slot, entries: Vec<u8>) -> Option<usize> => {
             format!("redis.xack({}, {}).await", group_code(stream, group), ids_code(entries))
@@ -497,12 +409,6 @@ runner::protocol! {
             let consumer = quoted('c', consumer);
             format!("redis.xclaim({}, {consumer}, {}).await", group_code(stream, group), ids_code(entries))
         };
-        /// Acknowledges an entry and an invalid ID in group 0.
-        fn ack_invalid(entry: u8, invalid: String) -> bool
-            => "redis.xack(\"x0\", \"g0\", &[/* the id of entry {entry} */, {invalid:?}]).await.is_ok()";
-        /// Claims an entry and an invalid ID in group 0.
-        fn claim_invalid(entry: u8, invalid: String) -> bool
-            => "redis.xclaim(\"x0\", \"g0\", \"other\", &[/* the id of entry {entry} */, {invalid:?}]).await.is_ok()";
         /// Returns the sorted pending entries, omitting consumers that have none.
         fn pending(stream: Slot, group: Slot) -> Option<Pending> => {
             format!("redis.xinfo_group({}).await?.pending", group_code(stream, group))
@@ -515,30 +421,16 @@ runner::protocol! {
         fn described(stream: Slot, group: Slot) -> Option<(String, String)> => {
             format!("redis.xinfo_group({}).await? // stream and name", group_code(stream, group))
         };
-        /// Returns the numbers in `last_delivered`, for a group that started at a fixed ID.
-        fn start_id(stream: Slot, group: Slot) -> Option<(u64, u64)> => {
-            format!("redis.xinfo_group({}).await?.last_delivered", group_code(stream, group))
-        };
 
         /// Sends many messages before a consumer reads any. Returns the number of the first
         /// accepted message that does not arrive in its turn.
         fn send_burst(messages: u32) -> Option<u32>
             => "/* {messages} times */ producer.send(\"t0\", None, /* its number */).await; \
                 /* then poll them all in two groups: the first that is missing */";
-        /// Like `send_burst`, for a subscriber.
-        fn publish_burst(messages: u32) -> Option<u32>
-            => "let mut l0 = client.subscribe(\"s0\").await?; \
-                /* {messages} times */ client.publish(\"s0\", /* its number */).await; \
-                /* then receive them all: the first that is missing */";
-        /// Like `send_burst`, for a queue whose consumer acknowledges each message.
+        /// Like `send_burst`, for a queue.
         fn put_burst(messages: u32) -> Option<u32>
             => "/* {messages} times */ channel.basic_publish(\"\", \"q0\", /* its number */).await; \
-                /* then take and acknowledge them all: the first that is missing */";
-        /// Fills a queue, and drops a consumer that holds all its messages. Returns the number of
-        /// the first message that later consumers do not receive exactly once.
-        fn requeue_burst(messages: u32) -> Option<u32>
-            => "/* w0 takes {messages} messages and is dropped; w1 takes and acknowledges them, and is dropped; \
-                w2 takes the rest: the first that is lost or repeated */";
+                /* then take them all: the first that is missing */";
         /// Like `send_burst`, for a group of a stream.
         fn add_burst(entries: u32) -> Option<u32>
             => "/* {entries} times */ redis.xadd(\"x0\", /* an entry */).await; \

@@ -2,8 +2,6 @@
 //!
 //! This file is not a module. The grader adds each item to a submission that lacks it.
 
-impl FutureProducer {
-    pub fn topics(&self) -> Arc<RwLock<HashMap<String, VecDeque<Message>>>> {
-        self.topics.clone()
-    }
+pub struct FutureProducer {
+    pub topics: Topics,
 }

@@ -2,7 +2,7 @@
 //!
 //! A refusal ends the writing, and only accepted messages must arrive.
 
-use super::{Driver, TIMEOUT, kafka, nats, rabbit, redis, text};
+use super::{Driver, TIMEOUT, kafka, rabbit, redis};
 use ex18::{Message, RabbitChannel, StreamConsumer, StreamEntry};
 use ex18_protocol::Reset;
 use tokio::time::timeout;
@@ -27,8 +27,8 @@ pub(super) fn send(driver: &mut Driver, count: u32) -> Option<u32> {
 
         // The second group shows whether reading has trimmed the log.
         for group in [0, 1] {
-            let config = kafka::config(Some(group), Reset::Earliest);
-            let mut consumer = StreamConsumer::new(config, producer.topics());
+            let config = kafka::config(&driver.host, Some(group), Reset::Earliest);
+            let mut consumer = StreamConsumer::new(config, producer.topics.clone());
             consumer.subscribe(&["t0"]);
 
             for number in 0..sent {
@@ -36,27 +36,6 @@ pub(super) fn send(driver: &mut Driver, count: u32) -> Option<u32> {
                 if !has_number(&message, number) {
                     return Some(number);
                 }
-            }
-        }
-        None
-    })
-}
-
-/// Publishes `count` messages on a subject. Returns the first number that the subscriber does not
-/// receive in its turn.
-pub(super) fn publish(driver: &mut Driver, count: u32) -> Option<u32> {
-    let client = nats::client(driver)?;
-    driver.runtime.block_on(async {
-        let mut subscription = client.subscribe("s0").await.ok()?;
-        let mut sent = 0;
-        while sent < count && client.publish("s0", sent.to_string().as_bytes()).await.is_ok() {
-            sent += 1;
-        }
-
-        for number in 0..sent {
-            let message = timeout(TIMEOUT, subscription.next()).await.unwrap_or(None);
-            if !has_number(&message, number) {
-                return Some(number);
             }
         }
         None
@@ -75,8 +54,8 @@ async fn fill_queue(channel: &RabbitChannel, count: u32) -> u32 {
     count
 }
 
-/// Publishes `count` messages to a queue. Returns the first number that the consumer, which
-/// acknowledges each message, does not receive in its turn.
+/// Publishes `count` messages to a queue. Returns the first number that the consumer
+/// does not receive in its turn.
 pub(super) fn put(driver: &mut Driver, count: u32) -> Option<u32> {
     let channel = rabbit::channel(driver)?;
     driver.runtime.block_on(async {
@@ -89,39 +68,8 @@ pub(super) fn put(driver: &mut Driver, count: u32) -> Option<u32> {
             if !has_number(&message, number) {
                 return Some(number);
             }
-            let _ = consumer.basic_ack(&message?).await;
         }
         None
-    })
-}
-
-/// Lets a first consumer take `count` messages without acknowledging them, and drops it. Returns
-/// the first number that two later consumers together do not receive exactly once, in any order.
-pub(super) fn requeue(driver: &mut Driver, count: u32) -> Option<u32> {
-    let channel = rabbit::channel(driver)?;
-    driver.runtime.block_on(async {
-        channel.queue_declare("q0").await.ok()?;
-        let sent = fill_queue(&channel, count).await;
-
-        let mut redeliveries = vec![0_u32; sent as usize];
-        for tag in ["w0", "w1", "w2"] {
-            let is_first_holder = tag == "w0";
-            let consumer = channel.basic_consume("q0", tag).await.ok()?;
-
-            for _ in 0..sent {
-                let Ok(Some(message)) = timeout(TIMEOUT, consumer.next()).await else {
-                    break;
-                };
-                if is_first_holder {
-                    continue;
-                }
-
-                consumer.basic_ack(&message).await.ok()?;
-                let number: usize = text(&message.payload).parse().ok()?;
-                *redeliveries.get_mut(number)? += 1;
-            }
-        }
-        (0..sent).find(|number| redeliveries[*number as usize] != 1)
     })
 }
 

@@ -1,7 +1,7 @@
 //! Kafka's producer and its consumers.
 
 use super::job::{Job, WAIT};
-use super::{Driver, TIMEOUT, messages, text};
+use super::{Driver, text};
 use ex18::{FutureProducer, KafkaConfig, Message, StreamConsumer};
 use ex18_protocol::{Envelope, Outcome, Record, Reset, Slot, Waited, key_name, name};
 use runner::collections::{VecMap, VecSet};
@@ -10,7 +10,8 @@ use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::{Instant, sleep};
 
-const SERVERS: &str = "localhost:9092";
+/// This timeout is short, because a submission may measure it on the real clock.
+const POLL_TIMEOUT: Duration = Duration::from_millis(2);
 
 /// A producer and its consumers.
 #[derive(Default)]
@@ -24,7 +25,7 @@ pub struct Kafka {
 /// Returns the producer, which is created on first use.
 pub(super) fn producer(driver: &mut Driver) -> Option<Arc<FutureProducer>> {
     if driver.kafka.producer.is_none() {
-        let creation = async { FutureProducer::new(KafkaConfig::new(SERVERS)) };
+        let creation = async { FutureProducer::new(config(&driver.host, None, Reset::Earliest)) };
         driver.kafka.producer = Some(Arc::new(driver.runtime.block_on(creation)));
     }
     driver.kafka.producer.clone()
@@ -122,7 +123,7 @@ fn to_record(message: Message) -> Record {
 /// Polls the consumer in `slot` with a short timeout, and records the result for diagrams.
 fn poll_message(driver: &mut Driver, slot: Slot) -> Option<Message> {
     let consumer = driver.kafka.consumers.get_mut(&slot)?;
-    let Some(message) = driver.runtime.block_on(consumer.poll(TIMEOUT)) else {
+    let Some(message) = driver.runtime.block_on(consumer.poll(POLL_TIMEOUT)) else {
         trace::local(format_args!("c{slot}"), "poll: None");
         return None;
     };
@@ -136,25 +137,6 @@ fn poll_message(driver: &mut Driver, slot: Slot) -> Option<Message> {
     Some(message)
 }
 
-/// Drains a consumer, and returns whether its messages have distinct IDs and recent timestamps.
-pub(super) fn poll_metadata(driver: &mut Driver, slot: Slot) -> bool {
-    const HOUR_MS: u64 = 3_600_000;
-    const MAX_MESSAGES: usize = 1000;
-
-    let mut ids = VecSet::new();
-    while ids.len() < MAX_MESSAGES {
-        let Some(message) = poll_message(driver, slot) else {
-            break;
-        };
-        let is_recent = messages::now().abs_diff(message.timestamp) < HOUR_MS;
-        let has_new_id = ids.insert(message.id);
-        if !is_recent || !has_new_id {
-            return false;
-        }
-    }
-    true
-}
-
 pub(super) fn poll_payload(driver: &mut Driver, slot: Slot) -> Option<Envelope> {
     let message = poll_message(driver, slot)?;
     Some(Envelope {
@@ -163,9 +145,9 @@ pub(super) fn poll_payload(driver: &mut Driver, slot: Slot) -> Option<Envelope> 
     })
 }
 
-/// Returns the configuration of a consumer. `earliest` is left to the submission's default.
-pub(super) fn config(group: Option<Slot>, reset: Reset) -> KafkaConfig {
-    let mut config = KafkaConfig::new(SERVERS);
+/// Returns the configuration of a client. `earliest` is left to the submission's default.
+pub(super) fn config(host: &str, group: Option<Slot>, reset: Reset) -> KafkaConfig {
+    let mut config = KafkaConfig::new(&format!("{host}:9092"));
     if reset == Reset::Latest {
         config.auto_offset_reset = "latest".to_owned();
     }
@@ -187,7 +169,7 @@ pub(super) fn join(
     leave(driver, slot);
 
     let producer = producer(driver)?;
-    let creation = async { StreamConsumer::new(config(group, reset), producer.topics()) };
+    let creation = async { StreamConsumer::new(config(&driver.host, group, reset), producer.topics.clone()) };
     let consumer = driver.runtime.block_on(creation);
     driver.kafka.consumers.insert(slot, consumer);
 
@@ -278,13 +260,6 @@ pub(super) fn timed_poll(driver: &mut Driver, slot: Slot, timeout_us: u32) -> Op
     Some(driver.runtime.block_on(measure_poll(consumer, timeout)))
 }
 
-/// Returns a job that creates topic 0 with two partitions.
-pub(super) fn create_job(driver: &mut Driver) -> Option<Job> {
-    let producer = producer(driver)?;
-    let create = async move || Outcome::IsOk(producer.create_topic("t0", 2).await.is_ok());
-    Some(Job::plain(create))
-}
-
 /// Returns a job that sends the next message to topic 0.
 pub(super) fn send_job(driver: &mut Driver) -> Option<Job> {
     let payload = driver.next_message();
@@ -296,8 +271,9 @@ pub(super) fn send_job(driver: &mut Driver) -> Option<Job> {
 /// Returns a job that creates a member of group 0 for topic 0, and stores the member in `slot`.
 pub(super) fn join_job(driver: &mut Driver, slot: Slot) -> Option<Job> {
     let producer = producer(driver)?;
+    let config = config(&driver.host, Some(0), Reset::Earliest);
     let join = async move || {
-        let mut consumer = StreamConsumer::new(config(Some(0), Reset::Earliest), producer.topics());
+        let mut consumer = StreamConsumer::new(config, producer.topics.clone());
         consumer.subscribe(&["t0"]);
         consumer
     };

@@ -3,7 +3,7 @@
 use super::job::{Job, WAIT};
 use super::{Driver, LONG_TIMEOUT, TIMEOUT, text};
 use ex18::{Message, NatsClient, NatsSubscription, nats_connect};
-use ex18_protocol::{Delivery, Drained, Outcome, Received, Slot, name};
+use ex18_protocol::{Drained, Outcome, Received, Slot, name};
 use runner::collections::VecMap;
 use runner::trace;
 use std::sync::Arc;
@@ -16,13 +16,14 @@ use tokio::time::{Instant, sleep, timeout};
 pub struct Nats {
     client: Option<Arc<NatsClient>>,
     subscriptions: VecMap<Slot, NatsSubscription>,
-    is_disconnected: bool,
 }
 
-/// Returns the client, which connects on first use. Returns `None` once a step has dropped it.
+/// Returns the client, which connects on first use.
 pub(super) fn client(driver: &mut Driver) -> Option<Arc<NatsClient>> {
-    if driver.nats.client.is_none() && !driver.nats.is_disconnected {
-        let client = driver.runtime.block_on(nats_connect("nats://localhost:4222"));
+    if driver.nats.client.is_none() {
+        let client = driver
+            .runtime
+            .block_on(nats_connect(&format!("nats://{}:4222", driver.host)));
         driver.nats.client = client.ok().map(Arc::new);
     }
     driver.nats.client.clone()
@@ -120,15 +121,12 @@ pub(super) fn receive_all(driver: &mut Driver, slot: Slot) -> Option<Drained> {
     }
 }
 
-/// Returns the subject and payload of the next message, if a message is waiting.
-pub(super) fn receive_payload(driver: &mut Driver, slot: Slot) -> Option<Delivery> {
+/// Returns the payload of the next message, if a message is waiting.
+pub(super) fn receive_payload(driver: &mut Driver, slot: Slot) -> Option<Vec<u8>> {
     let Some(Ok(Some(message))) = next(driver, slot) else {
         return None;
     };
-    Some(Delivery {
-        topic: message.topic,
-        payload: message.payload,
-    })
+    Some(message.payload)
 }
 
 /// Calls `next`, which an event should end after `delay`, and gives up a second later.
@@ -159,30 +157,6 @@ pub(super) fn receive_meanwhile(driver: &mut Driver, slot: Slot, subject: Slot, 
     let (received, ()) = driver
         .runtime
         .block_on(async { tokio::join!(biased; wait, delayed_publish) });
-    Some(received)
-}
-
-/// Drops the client, inside the runtime. Later steps do not connect again.
-pub(super) fn disconnect(driver: &mut Driver) {
-    let client = driver.nats.client.take();
-    driver.nats.is_disconnected = true;
-    driver.runtime.block_on(async { drop(client) });
-}
-
-/// Calls `next`, and drops the client during the call.
-pub(super) fn disconnect_meanwhile(driver: &mut Driver, slot: Slot) -> Option<Received> {
-    let subscription = driver.nats.subscriptions.get_mut(&slot)?;
-    let client = driver.nats.client.take();
-    driver.nats.is_disconnected = true;
-
-    let wait = wait_for_event(subscription, TIMEOUT);
-    let delayed_drop = async {
-        sleep(TIMEOUT).await;
-        drop(client);
-    };
-    let (received, ()) = driver
-        .runtime
-        .block_on(async { tokio::join!(biased; wait, delayed_drop) });
     Some(received)
 }
 

@@ -3,17 +3,12 @@
 use super::job::{Job, WAIT};
 use super::{Driver, LONG_TIMEOUT, TIMEOUT, text};
 use ex18::{Message, RabbitChannel, RabbitConnection, RabbitConsumer};
-use ex18_protocol::{Delivery, Outcome, Slot, consumer_tag, name};
+use ex18_protocol::{Outcome, Slot, name};
 use runner::collections::VecMap;
 use runner::trace;
-use std::future::poll_fn;
-use std::pin::pin;
 use std::sync::Arc;
-use std::task::Poll;
 use std::time::Duration;
 use tokio::time::{Instant, sleep, timeout};
-
-const URI: &str = "amqp://localhost:5672";
 
 /// A connection with its channels and consumers.
 #[derive(Default)]
@@ -22,22 +17,13 @@ pub struct Rabbit {
     /// Steps use the last channel. The earlier channels stay alive for their consumers.
     channels: Vec<Arc<RabbitChannel>>,
     consumers: VecMap<Slot, Arc<RabbitConsumer>>,
-    held: VecMap<Slot, Held>,
-    /// The last message that a dropped consumer held.
-    returned: Option<Message>,
-}
-
-/// A consumer's unacknowledged messages and its last acknowledged message.
-#[derive(Default)]
-struct Held {
-    messages: Vec<Message>,
-    acknowledged: Option<Message>,
 }
 
 /// Returns the current channel. The first use connects.
 pub(super) fn channel(driver: &mut Driver) -> Option<Arc<RabbitChannel>> {
     if driver.rabbit.connection.is_none() {
-        driver.rabbit.connection = driver.runtime.block_on(RabbitConnection::connect(URI)).ok();
+        let uri = format!("amqp://{}:5672", driver.host);
+        driver.rabbit.connection = driver.runtime.block_on(RabbitConnection::connect(&uri)).ok();
         another_channel(driver);
     }
     driver.rabbit.channels.last().cloned()
@@ -64,51 +50,33 @@ pub(super) fn declare(driver: &mut Driver, queue: Slot) -> bool {
 
 /// Publishes `payload` with the name of `queue` as routing key, and returns whether it was
 /// accepted.
-pub(super) fn publish(driver: &mut Driver, exchange: &str, queue: Slot, payload: &[u8]) -> bool {
+pub(super) fn publish(driver: &mut Driver, queue: Slot, payload: &[u8]) -> bool {
     let Some(channel) = channel(driver) else {
         return false;
     };
     let queue = name('q', queue);
 
     trace::message("publisher", &queue, format_args!("Publish {}", text(payload)));
-    let publication = channel.basic_publish(exchange, &queue, payload);
+    let publication = channel.basic_publish("", &queue, payload);
     driver.runtime.block_on(publication).is_ok()
 }
 
 /// Publishes the next message on the default exchange.
 pub(super) fn put(driver: &mut Driver, queue: Slot) -> bool {
-    put_on_exchange(driver, queue, String::new())
-}
-
-/// Publishes the next message on `exchange`.
-pub(super) fn put_on_exchange(driver: &mut Driver, queue: Slot, exchange: String) -> bool {
     let payload = driver.next_message();
-    publish(driver, &exchange, queue, payload.as_bytes())
+    publish(driver, queue, payload.as_bytes())
 }
 
-/// Declares `queue` on a second connection to the same address, and publishes a message there.
-pub(super) fn put_elsewhere(driver: &mut Driver, queue: Slot) -> bool {
-    let queue = name('q', queue);
-    driver.runtime.block_on(async {
-        let Ok(connection) = RabbitConnection::connect(URI).await else {
-            return false;
-        };
-        let channel = connection.create_channel();
-
-        let is_declared = channel.queue_declare(&queue).await.is_ok();
-        is_declared && channel.basic_publish("", &queue, b"other").await.is_ok()
-    })
-}
-
-/// Replaces `worker` with a new consumer of `queue`, and returns whether the call was accepted.
+/// Makes `worker` a consumer of `queue`, and returns whether the call was accepted.
 pub(super) fn consume(driver: &mut Driver, worker: Slot, queue: Slot) -> bool {
-    drop_consumer(driver, worker);
-
+    if driver.rabbit.consumers.contains_key(&worker) {
+        return false;
+    }
     let Some(channel) = channel(driver) else {
         return false;
     };
     let queue = name('q', queue);
-    let tag = consumer_tag(worker);
+    let tag = name('w', worker);
     let Ok(consumer) = driver.runtime.block_on(channel.basic_consume(&queue, &tag)) else {
         return false;
     };
@@ -124,8 +92,8 @@ fn next(driver: &mut Driver, worker: Slot) -> Option<Message> {
     driver.runtime.block_on(next).ok()?
 }
 
-/// Records that `worker` holds `message`, and returns the payload.
-fn hold(driver: &mut Driver, worker: Slot, message: Message) -> String {
+/// Draws the delivery of `message`, and returns the payload.
+fn trace_delivery(worker: Slot, message: Message) -> String {
     let payload = text(&message.payload);
     trace::message(
         &message.topic,
@@ -133,14 +101,13 @@ fn hold(driver: &mut Driver, worker: Slot, message: Message) -> String {
         format_args!("Deliver {payload}"),
     );
 
-    driver.rabbit.held.entry(worker).or_default().messages.push(message);
     payload
 }
 
-/// Receives a message, which `worker` then holds, and returns the payload.
+/// Receives a message, and returns the payload.
 pub(super) fn take(driver: &mut Driver, worker: Slot) -> Option<String> {
     let message = next(driver, worker)?;
-    Some(hold(driver, worker, message))
+    Some(trace_delivery(worker, message))
 }
 
 /// Receives messages until none is available, and returns their payloads.
@@ -158,16 +125,9 @@ pub(super) fn take_all(driver: &mut Driver, worker: Slot) -> Vec<String> {
     payloads
 }
 
-/// Receives a message, which `worker` then holds, and returns its routing key and payload.
-pub(super) fn take_payload(driver: &mut Driver, worker: Slot) -> Option<Delivery> {
-    let message = next(driver, worker)?;
-    let delivery = Delivery {
-        topic: message.topic.clone(),
-        payload: message.payload.clone(),
-    };
-
-    hold(driver, worker, message);
-    Some(delivery)
+/// Receives a message, and returns its payload as bytes.
+pub(super) fn take_payload(driver: &mut Driver, worker: Slot) -> Option<Vec<u8>> {
+    next(driver, worker).map(|message| message.payload)
 }
 
 /// Retries `next` until it returns a message or a second has passed.
@@ -195,98 +155,7 @@ pub(super) fn take_meanwhile(driver: &mut Driver, worker: Slot, queue: Slot, del
     let (message, ()) = driver
         .runtime
         .block_on(async { tokio::join!(retry_next(consumer), delayed_publish) });
-    Some(hold(driver, worker, message?))
-}
-
-/// Starts `next`, and then publishes the next message to `queue`. If `next` is still waiting, polls
-/// its future `polls` more times, and cancels it. Returns the payload if `next` returned a message.
-pub(super) fn take_cancelled(driver: &mut Driver, worker: Slot, queue: Slot, polls: u8) -> Option<String> {
-    let payload = driver.next_message();
-    let channel = driver.rabbit.channels.last()?;
-    let consumer = driver.rabbit.consumers.get(&worker)?;
-
-    let message = driver.runtime.block_on(async {
-        let mut next = pin!(consumer.next());
-        let early_result = timeout(TIMEOUT, &mut next).await;
-        let _ = channel.basic_publish("", &name('q', queue), payload.as_bytes()).await;
-        if let Ok(message) = early_result {
-            return message;
-        }
-
-        for _ in 0..polls {
-            let poll_once = poll_fn(|context| Poll::Ready(next.as_mut().poll(context)));
-            if let Poll::Ready(message) = poll_once.await {
-                return message;
-            }
-        }
-        None
-    });
-
-    // A submission may return the message of a cancelled call in a background task.
-    driver.runtime.advance(TIMEOUT);
-    Some(hold(driver, worker, message?))
-}
-
-/// Has `worker` acknowledge `message`. Returns whether the call succeeded, or `None` if the worker
-/// does not exist.
-fn acknowledge(driver: &Driver, worker: Slot, message: &Message) -> Option<bool> {
-    let consumer = driver.rabbit.consumers.get(&worker)?;
-    let payload = text(&message.payload);
-
-    trace::message(format_args!("w{worker}"), &message.topic, format_args!("Ack {payload}"));
-    Some(driver.runtime.block_on(consumer.basic_ack(message)).is_ok())
-}
-
-/// Acknowledges a message that `worker` holds. `number` wraps around the held messages. Returns
-/// `None` if the worker holds nothing.
-pub(super) fn ack(driver: &mut Driver, worker: Slot, number: u8) -> Option<bool> {
-    let held = driver.rabbit.held.get_mut(&worker)?;
-    let index = usize::from(number).checked_rem(held.messages.len())?;
-    let message = held.messages.remove(index);
-
-    let is_accepted = acknowledge(driver, worker, &message);
-    driver.rabbit.held.entry(worker).or_default().acknowledged = Some(message);
-    is_accepted
-}
-
-/// Has `worker` acknowledge the first message of another consumer, `holder`.
-pub(super) fn ack_for(driver: &mut Driver, worker: Slot, holder: Slot) -> Option<bool> {
-    if worker == holder {
-        return None;
-    }
-    let message = driver.rabbit.held.get(&holder)?.messages.first()?;
-    acknowledge(driver, worker, message)
-}
-
-/// Repeats the last acknowledgement of `worker`.
-pub(super) fn ack_again(driver: &mut Driver, worker: Slot) -> Option<bool> {
-    let message = driver.rabbit.held.get(&worker)?.acknowledged.as_ref()?;
-    acknowledge(driver, worker, message)
-}
-
-/// Acknowledges the last message that a dropped consumer held, unless `worker` holds it now.
-pub(super) fn ack_returned(driver: &mut Driver, worker: Slot) -> Option<bool> {
-    let returned = driver.rabbit.returned.as_ref()?;
-    if let Some(held) = driver.rabbit.held.get(&worker) {
-        let holds_it_now = held.messages.iter().any(|message| message.payload == returned.payload);
-        if holds_it_now {
-            return None;
-        }
-    }
-    acknowledge(driver, worker, returned)
-}
-
-/// Drops a consumer inside the runtime, and remembers its last message for [`ack_returned`].
-pub(super) fn drop_consumer(driver: &mut Driver, worker: Slot) {
-    let mut held = driver.rabbit.held.remove(&worker).unwrap_or_default();
-    if let Some(message) = held.messages.pop() {
-        driver.rabbit.returned = Some(message);
-    }
-
-    if let Some(consumer) = driver.rabbit.consumers.remove(&worker) {
-        trace::local(format_args!("w{worker}"), "dropped");
-        driver.runtime.block_on(async { drop(consumer) });
-    }
+    Some(trace_delivery(worker, message?))
 }
 
 /// Returns a job that declares queue 0.
@@ -304,32 +173,12 @@ pub(super) fn put_job(driver: &mut Driver) -> Option<Job> {
     Some(Job::plain(put))
 }
 
-/// Returns a job in which `worker` waits for a message, which it then holds.
+/// Returns a job in which `worker` waits for a message.
 pub(super) fn take_job(driver: &mut Driver, worker: Slot) -> Option<Job> {
     let consumer = Arc::clone(driver.rabbit.consumers.get(&worker)?);
     let take = async move || timeout(WAIT, consumer.next()).await.ok().flatten();
-    Some(Job::new(take, move |driver, message| {
-        let payload = message.map(|message| hold(driver, worker, message));
+    Some(Job::new(take, move |_, message| {
+        let payload = message.map(|message| trace_delivery(worker, message));
         Outcome::Payload(payload)
     }))
-}
-
-/// Returns a job that acknowledges the first message that `worker` holds.
-pub(super) fn ack_job(driver: &mut Driver, worker: Slot) -> Option<Job> {
-    let consumer = Arc::clone(driver.rabbit.consumers.get(&worker)?);
-    let held = driver.rabbit.held.get_mut(&worker)?;
-    if held.messages.is_empty() {
-        return None;
-    }
-
-    let message = held.messages.remove(0);
-    let ack = async move || Outcome::IsOk(consumer.basic_ack(&message).await.is_ok());
-    Some(Job::plain(ack))
-}
-
-/// Returns a job that drops the consumer `worker`.
-pub(super) fn drop_job(driver: &mut Driver, worker: Slot) -> Option<Job> {
-    driver.rabbit.held.remove(&worker);
-    let consumer = driver.rabbit.consumers.remove(&worker)?;
-    Some(Job::new(async move || drop(consumer), |_, ()| Outcome::Done))
 }

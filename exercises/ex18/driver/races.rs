@@ -8,7 +8,6 @@ use runner::schedule::{Raced, Schedule};
 /// Returns the job for `op`. The job does nothing if the operation's object does not exist.
 fn prepare(driver: &mut Driver, op: Op) -> Job {
     let job = match op {
-        Op::CreateTopic => kafka::create_job(driver),
         Op::Send => kafka::send_job(driver),
         Op::Join(consumer) => kafka::join_job(driver, consumer),
         Op::Poll(consumer) => kafka::poll_job(driver, consumer),
@@ -20,13 +19,8 @@ fn prepare(driver: &mut Driver, op: Op) -> Job {
         Op::Declare => rabbit::declare_job(driver),
         Op::Put => rabbit::put_job(driver),
         Op::Take(worker) => rabbit::take_job(driver, worker),
-        Op::Ack(worker) => rabbit::ack_job(driver, worker),
-        Op::DropConsumer(worker) => rabbit::drop_job(driver, worker),
         Op::Add => redis::add_job(driver),
-        Op::Group => stream_groups::group_job(driver),
         Op::GroupRead(consumer) => stream_groups::read_job(driver, consumer),
-        Op::GroupAck => stream_groups::ack_job(driver),
-        Op::GroupClaim(consumer) => stream_groups::claim_job(driver, consumer),
     };
     job.unwrap_or_else(|| Job::plain(async || Outcome::Skipped))
 }

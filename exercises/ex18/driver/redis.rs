@@ -15,8 +15,6 @@ pub struct Redis {
     server: Option<Arc<RedisStreams>>,
     /// The IDs of each stream's entries, in the order in which they were added.
     ids: VecMap<Slot, Vec<String>>,
-    /// Whether group 0 of stream 0 was created.
-    pub(super) has_first_group: bool,
 }
 
 /// The field that holds an entry's number.
@@ -141,18 +139,8 @@ pub(super) fn id_text(driver: &Driver, stream: Slot, id: StreamId) -> String {
 
     match id {
         StreamId::Number(number) => number.to_string(),
-        StreamId::Pair(ms, seq) => format!("{ms}-{seq}"),
-        StreamId::EndOfMillisecond => {
-            let (last_ms, _seq) = parse_id(last_id).unwrap_or_default();
-            format!("{last_ms}-{}", u64::MAX)
-        }
         StreamId::Last => "$".to_owned(),
         StreamId::Entry(number) => id_of_entry(number).to_owned(),
-        StreamId::Before(number) => match parse_id(id_of_entry(number)) {
-            Some((ms, 0)) => format!("{}-{}", ms.saturating_sub(1), u64::MAX),
-            Some((ms, seq)) => format!("{ms}-{}", seq - 1),
-            None => "0".to_owned(),
-        },
     }
 }
 
@@ -210,42 +198,6 @@ pub(super) fn read_several(
     }
     sort(&mut result);
     Some(result)
-}
-
-/// Returns whether `xread` accepts the text `id`.
-pub(super) fn read_raw_id(driver: &mut Driver, stream: Slot, id: String) -> bool {
-    xread(driver, &[name('x', stream)], &[id], None).is_some()
-}
-
-/// Returns whether `xread` accepts these numbers of streams and IDs.
-pub(super) fn read_unbalanced(driver: &mut Driver, stream_count: u8, id_count: u8) -> bool {
-    // Shrinking may reach a read of no stream, which is unspecified.
-    if stream_count == id_count {
-        return true;
-    }
-
-    let names: Vec<String> = (0..stream_count).map(|stream| name('x', stream)).collect();
-    let ids = vec!["0".to_owned(); id_count.into()];
-    xread(driver, &names, &ids, None).is_some()
-}
-
-/// Returns whether reading after `ms` and after `ms-0` agree, for the times of the last entries.
-pub(super) fn short_ids_agree(driver: &mut Driver, stream: Slot) -> bool {
-    const LAST_ENTRIES: usize = 5;
-
-    let ids = added_ids(driver, stream);
-    let last_ids = ids[ids.len().saturating_sub(LAST_ENTRIES)..].to_vec();
-    for id in last_ids {
-        let Some((ms, _seq)) = parse_id(&id) else {
-            continue;
-        };
-        let after_short_id = read(driver, stream, StreamId::Number(ms), None);
-        let after_full_id = read(driver, stream, StreamId::Pair(ms, 0), None);
-        if after_short_id != after_full_id {
-            return false;
-        }
-    }
-    true
 }
 
 /// Returns a job that adds the next entry to stream 0. The entry's number is reserved at once, and

@@ -28,17 +28,7 @@ fn create_group(driver: &mut Driver, stream: Slot, group: &str, start: &str) -> 
 /// Creates a group. Returns whether the call succeeded, or `None` if the stream has no entries.
 pub(super) fn group(driver: &mut Driver, stream: Slot, group: Slot, start: StreamId) -> Option<bool> {
     let start = id_text(driver, stream, start);
-    let is_created = create_group(driver, stream, &name('g', group), &start)?;
-
-    if is_created && stream == 0 && group == 0 {
-        driver.redis.has_first_group = true;
-    }
-    Some(is_created)
-}
-
-/// Tries to create a group that no other step uses, with the text `start` as its start ID.
-pub(super) fn group_raw_id(driver: &mut Driver, stream: Slot, start: String) -> Option<bool> {
-    create_group(driver, stream, "nonsense", &start)
+    create_group(driver, stream, &name('g', group), &start)
 }
 
 /// Returns the numbers of the entries that `xreadgroup` delivers, or `None` on error.
@@ -143,35 +133,6 @@ fn group_label(stream: Slot, group: Slot) -> String {
     format!("{}/{}", name('x', stream), name('g', group))
 }
 
-/// Claims each entry of the stream in a call of its own. Returns the numbers of the claimed
-/// entries.
-pub(super) fn group_claim_all(driver: &mut Driver, stream: Slot, group: Slot) -> Vec<u32> {
-    let ids = added_ids(driver, stream).to_vec();
-
-    let mut claimed = Vec::new();
-    for id in ids {
-        claimed.extend(xclaim(driver, stream, group, "c9", &[id]).unwrap_or_default());
-    }
-    claimed
-}
-
-/// Returns whether `xack` accepts an entry's ID together with `invalid_id`, in group 0 of stream 0.
-pub(super) fn ack_invalid(driver: &mut Driver, entry: u8, invalid_id: String) -> bool {
-    // The statement leaves open whether an unknown group or an invalid ID is noticed first.
-    if !driver.redis.has_first_group {
-        return false;
-    }
-    let ids = [entry_id(driver, 0, entry), invalid_id];
-    xack(driver, 0, 0, &ids).is_some()
-}
-
-/// Returns whether `xclaim` accepts an entry's ID together with `invalid_id`, in group 0 of stream
-/// 0.
-pub(super) fn claim_invalid(driver: &mut Driver, entry: u8, invalid_id: String) -> bool {
-    let ids = [entry_id(driver, 0, entry), invalid_id];
-    xclaim(driver, 0, 0, "other", &ids).is_some()
-}
-
 /// Returns the result of `xinfo_group`, or `None` on error.
 fn xinfo_group(driver: &mut Driver, stream: Slot, group: Slot) -> Option<ConsumerGroup> {
     let server = server(driver)?;
@@ -224,13 +185,6 @@ pub(super) fn described(driver: &mut Driver, stream: Slot, group: Slot) -> Optio
     Some((info.stream, info.name))
 }
 
-/// Returns a job that creates group 0 at the start of stream 0.
-pub(super) fn group_job(driver: &mut Driver) -> Option<Job> {
-    let server = server(driver)?;
-    let create = async move || Outcome::IsOk(server.xgroup_create("x0", "g0", "0").await.is_ok());
-    Some(Job::plain(create))
-}
-
 /// Converts the entries that a job received into their numbers. `None` stands for an error.
 fn entries_outcome(driver: &mut Driver, entries: Option<Vec<StreamEntry>>) -> Outcome {
     Outcome::Entries(entries.map(|entries| entry_numbers(driver, entries)))
@@ -242,21 +196,4 @@ pub(super) fn read_job(driver: &mut Driver, consumer: Slot) -> Option<Job> {
     let consumer = name('c', consumer);
     let read = async move || server.xreadgroup("g0", &consumer, "x0", None).await.ok();
     Some(Job::new(read, entries_outcome))
-}
-
-/// Returns a job that acknowledges entry 0 in group 0.
-pub(super) fn ack_job(driver: &mut Driver) -> Option<Job> {
-    let server = server(driver)?;
-    let id = entry_id(driver, 0, 0);
-    let ack = async move || Outcome::Count(server.xack("x0", "g0", &[id.as_str()]).await.ok());
-    Some(Job::plain(ack))
-}
-
-/// Returns a job that claims entry 0 in group 0 for `consumer`.
-pub(super) fn claim_job(driver: &mut Driver, consumer: Slot) -> Option<Job> {
-    let server = server(driver)?;
-    let id = entry_id(driver, 0, 0);
-    let consumer = name('c', consumer);
-    let claim = async move || server.xclaim("x0", "g0", &consumer, &[id.as_str()]).await.ok();
-    Some(Job::new(claim, entries_outcome))
 }

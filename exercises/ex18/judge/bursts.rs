@@ -5,8 +5,6 @@ use judge::{Case, Violation};
 
 /// More messages than a log or a queue of 10,000 or 16,384 keeps.
 pub const BURST: u32 = 20_000;
-/// More messages than `broadcast::channel(100_000)` keeps, which rounds up to a power of two.
-pub const SUBSCRIBER_BURST: u32 = 140_000;
 
 /// The property that no message of a burst is lost.
 pub fn loses_no_message(case: &Case<'_, Script>) -> Result<(), Violation> {
@@ -17,19 +15,9 @@ pub fn loses_no_message(case: &Case<'_, Script>) -> Result<(), Violation> {
         };
 
         let violation = match response {
-            Response::send_burst(Some(number)) => missed(number, "R7: each group receives all messages, in order."),
-            Response::publish_burst(Some(number)) => missed(
-                number,
-                "R10: a subscriber that does not read for a while loses nothing.",
-            ),
-            Response::put_burst(Some(number)) => {
-                missed(number, "R13: a message stays in its queue until it is acknowledged.")
-            }
-            Response::add_burst(Some(number)) => missed(number, "R17: a group receives all entries, in order."),
-            Response::requeue_burst(Some(number)) => {
-                let actual = format!("message {number}, counted from 0, is lost or repeated");
-                Violation::new(at, "each message that w0 held, once", actual)
-            }
+            Response::send_burst(Some(number)) => missed(number, "R5: each group receives all messages, in order."),
+            Response::put_burst(Some(number)) => missed(number, "R9: a queue delivers all messages, in order."),
+            Response::add_burst(Some(number)) => missed(number, "R13: a group receives all entries, in order."),
             _ => continue,
         };
         return Err(violation);

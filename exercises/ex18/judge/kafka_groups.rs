@@ -34,33 +34,7 @@ fn join_at_latest(consumer: Slot, group: Option<Slot>) -> Step {
     join(consumer, group, Latest, vec![TOPIC])
 }
 
-/// R7: each message of a topic goes to one member of a group, and none is missing in the end.
-pub fn kafka_group_members_share_the_messages(property: &mut PropertyRunner<Script>) -> Verdict {
-    let histories = after(vec![member(0), member(1), member(2)], send_or_poll(), 24);
-
-    let mut members_must_have_the_same_topics = vec![
-        member(0),
-        join(1, Some(GROUP), Earliest, vec![TOPIC, OTHER]),
-        join(2, Some(GROUP), Earliest, vec![THIRD_TOPIC]),
-        send(TOPIC, None),
-        send(OTHER, None),
-        send(THIRD_TOPIC, None),
-    ];
-    members_must_have_the_same_topics.extend(drain_all());
-
-    check_offsets(property.cases(96), histories, &[members_must_have_the_same_topics])
-}
-
-/// R7, R4: a group receives each message of each partition once, in offset order.
-pub fn kafka_group_reads_each_partition_once_in_order(property: &mut PropertyRunner<Script>) -> Verdict {
-    let beginning = vec![create(TOPIC, 4), member(0), member(1), member(2)];
-    let histories = after(beginning, send_or_poll(), 24);
-
-    let fixed = [latest_member_skips_unread_partitions(), drain_all()].concat();
-    check_offsets(property.cases(96), histories, &[fixed])
-}
-
-/// R7: each group reads everything at its own pace, and so does a consumer without a group.
+/// R5: each group reads everything at its own pace, and so does a consumer without a group.
 pub fn kafka_groups_read_independently(property: &mut PropertyRunner<Script>) -> Verdict {
     let beginning = vec![
         member(0),
@@ -78,35 +52,7 @@ pub fn kafka_groups_read_independently(property: &mut PropertyRunner<Script>) ->
     check_offsets(property.cases(72), histories, &[similar_groups_are_confused])
 }
 
-/// R7: no message is lost or repeated when members join and leave a group.
-pub fn kafka_group_loses_nothing_when_members_change(property: &mut PropertyRunner<Script>) -> Verdict {
-    let step = prop_oneof![
-        8 => send_or_poll(),
-        1 => one_of_three().prop_map(member),
-        1 => one_of_three().prop_map(leave),
-    ];
-    let histories = after(vec![member(0), member(1)], step, 30);
-    let ending = [vec![member(0)], drain_all()].concat();
-
-    let position_ends_with_the_last_member = [
-        member(0),
-        member(1),
-        send(TOPIC, None),
-        leave(0),
-        poll(1),
-        leave(1),
-        send(TOPIC, None),
-        member(2),
-        drain(2),
-    ];
-
-    property
-        .cases(96)
-        .forall(with_suffix(histories, &ending), reads_every_offset)
-        .and_then(|| property.every(shrink::never([position_ends_with_the_last_member]), reads_every_offset))
-}
-
-/// R8: with `latest`, a new group or a consumer without a group skips only the existing messages.
+/// R18: with `latest`, a new group or a consumer without a group skips only the existing messages.
 pub fn offset_reset_latest_skips_existing_messages(property: &mut PropertyRunner<Script>) -> Verdict {
     let groups = [None, Some(GROUP)];
     let parts = (vec(sending(1), 1..6), select(groups.to_vec()), vec(sending(1), 0..6));
@@ -155,7 +101,7 @@ fn new_topic_is_skipped(group: Option<Slot>) -> Vec<Step> {
     ]
 }
 
-/// R8: a group that has a position goes on from there, whatever `auto_offset_reset` says.
+/// R18: a group that has a position goes on from there, whatever `auto_offset_reset` says.
 pub fn kafka_group_resumes_from_its_offset(property: &mut PropertyRunner<Script>) -> Verdict {
     let sizes = (1..6_usize, 1..6_usize, 0..4_usize, any::<bool>());
     let histories = sizes.prop_map(|(sends, polls, later_sends, first_member_leaves)| {
@@ -186,7 +132,7 @@ pub fn kafka_group_resumes_from_its_offset(property: &mut PropertyRunner<Script>
     check_offsets(property.cases(64), histories, &[latest_member_moves_the_position])
 }
 
-/// R8, R4: with `latest`, a consumer starts at the end of each partition.
+/// R18, R16: with `latest`, a consumer starts at the end of each partition.
 pub fn offset_reset_latest_applies_to_each_partition(property: &mut PropertyRunner<Script>) -> Verdict {
     const LATER_KEYS: u8 = 12;
 

@@ -1,7 +1,5 @@
 //! Checks of Kafka's producer: topics, partitions and offsets.
 
-use std::collections::BTreeMap;
-
 use ex18_protocol::{Envelope, Response, Script, Step, steps::*};
 use judge::{PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
@@ -27,15 +25,7 @@ pub fn two_sends_to_each_related_topic() -> Vec<Step> {
     for_related(&[send_with_key, send_with_key])
 }
 
-/// R4: offsets count from 0 in each partition of a topic that has several.
-pub fn each_partition_has_its_own_offsets(property: &mut PropertyRunner<Script>) -> Verdict {
-    let beginning = vec![create(TOPIC, 3), create(OTHER, 2)];
-    property
-        .cases(64)
-        .forall(after(beginning, sending(2), 24), respects_offsets)
-}
-
-/// R4: a topic is created once, by `create_topic` or by `send`, and has at least one partition.
+/// R16: a topic is created once, by `create_topic` or by `send`, and has at least one partition.
 pub fn topics_are_created_once(property: &mut PropertyRunner<Script>) -> Verdict {
     // Unlike `send`, this step does not return the partition, which the statement leaves open.
     let send_anything = |topic| {
@@ -71,45 +61,7 @@ pub fn topics_are_created_once(property: &mut PropertyRunner<Script>) -> Verdict
         .and_then(|| property.every(shrink::by_steps([poll_or_refusal_changes_the_topic]), matches_reference))
 }
 
-/// R4: equal keys of a topic go to the same partition.
-pub fn a_key_stays_in_its_partition(property: &mut PropertyRunner<Script>) -> Verdict {
-    let step = prop_oneof![
-        3 => (0..6_u8).prop_map(|key| send(TOPIC, Some(key))),
-        1 => Just(send(TOPIC, None)),
-    ];
-
-    let repeated_keys = [0, 0, 1, 1, 2, 3];
-    let mut early_keys_are_forgotten = vec![create(TOPIC, 7), create(OTHER, 3)];
-    for key in (0..=u8::MAX).chain(repeated_keys) {
-        early_keys_are_forgotten.extend([send(TOPIC, Some(key)), send(OTHER, Some(key))]);
-    }
-
-    property
-        .cases(48)
-        .forall(after(vec![create(TOPIC, 4)], step, 24), keeps_keys_in_place)
-        .and_then(|| property.every(shrink::by_steps([early_keys_are_forgotten]), keeps_keys_in_place))
-}
-
-/// Like [`respects_offsets`], but also requires that each key of a topic has one partition.
-fn keeps_keys_in_place(case: &Case<'_>) -> Result<(), Violation> {
-    respects_offsets(case)?;
-
-    let mut partition_of_key = BTreeMap::new();
-    for (at, step, response) in case.steps() {
-        let (Step::send { topic, key: Some(key) }, Response::send(Some(record))) = (step, response) else {
-            continue;
-        };
-
-        let first_partition = *partition_of_key.entry((topic, key)).or_insert(record.partition);
-        if record.partition != first_partition {
-            let expected = format!("partition {first_partition}, as before for this key");
-            return Err(Violation::new(at, expected, format!("partition {}", record.partition)));
-        }
-    }
-    Ok(())
-}
-
-/// R4: many different keys use all partitions.
+/// R16: many different keys use all partitions.
 pub fn keys_spread_over_all_partitions(property: &mut PropertyRunner<Script>) -> Verdict {
     const KEYS: u16 = 400;
     const PARTITIONS_PAST_U8: u16 = 260;

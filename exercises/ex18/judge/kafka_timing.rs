@@ -14,7 +14,7 @@ const SLACK: Duration = Duration::from_millis(20);
 /// The number of groups that wait for the message in [`send_wakes_one_poll`].
 const WAITING_GROUPS: usize = 3;
 
-/// R6: `poll` returns a message as soon as one is available.
+/// R17: `poll` returns a message as soon as one is available.
 pub fn a_poll_waits_for_a_message(property: &mut PropertyRunner<Script>) -> Verdict {
     const DELAYS_MS: [u16; 5] = [1, 7, 33, 140, 1100];
     const TIMEOUTS_US: [u32; 3] = [0, 500, 1_000_000];
@@ -77,7 +77,7 @@ fn wakes_each_group(case: &Case<'_>) -> Result<(), Violation> {
     Ok(())
 }
 
-/// R6: without a message, `poll` returns `None` when the timeout ends.
+/// R17: without a message, `poll` returns `None` when the timeout ends.
 pub fn poll_returns_none_at_its_timeout(property: &mut PropertyRunner<Script>) -> Verdict {
     const TIMEOUTS_US: [u32; 8] = [20_000, 0, 500, 1000, 2500, 37_000, 1_000_000, 5_100_000];
     const USUAL_TIMEOUT_US: u32 = 50_000;

@@ -88,23 +88,19 @@ fn replay(history: &[Call]) -> Result<(), Violation> {
 fn violation(call: &Call, mismatch: Mismatch) -> Violation {
     let violation = mismatch.at(call.at);
     let rule = match call.step {
-        Step::send { .. } => "R4: sends with the same key go to the same partition.",
         Step::join { .. } | Step::poll { .. } | Step::poll_all { .. } => {
-            "R7: each group receives each message once, in the order of its partition."
+            "R5: each group receives each message once, in the order of its partition."
         }
         Step::receive { .. } | Step::receive_all { .. } => {
-            "R9: a subscriber receives each later message of its subject once, in order."
+            "R6: a subscriber receives each later message of its subject once, in order."
         }
-        Step::take { .. } | Step::take_all { .. } | Step::take_meanwhile { .. } | Step::take_cancelled { .. } => {
-            "R12: `next` returns the oldest message that is neither held nor acknowledged."
+        Step::take { .. } | Step::take_all { .. } | Step::take_meanwhile { .. } => {
+            "R9: `next` returns the oldest message that no consumer has received."
         }
-        Step::add { .. } => "R14: `xadd` appends an entry and returns its ID.",
-        Step::read { .. } | Step::read_several { .. } => "R15: `xread` returns the entries after the ID, in order.",
+        Step::add { .. } => "R10: `xadd` appends an entry and returns its ID.",
+        Step::read { .. } | Step::read_several { .. } => "R11: `xread` returns the entries after the ID, in order.",
         Step::group_read { .. } | Step::group_read_all { .. } => {
-            "R17: a group receives each entry once, in order, with none skipped."
-        }
-        Step::group_claim { .. } | Step::group_claim_all { .. } => {
-            "R19: `xclaim` returns exactly the given entries that are delivered and not acknowledged."
+            "R13: a group receives each entry once, in order, with none skipped."
         }
         _ => return violation,
     };

@@ -2,22 +2,15 @@
 
 use ex18_protocol::{Script, Step, steps::*};
 use judge::{PropertyRunner, Verdict, matches_reference, shrink, with_suffix};
-use proptest::sample::select;
 use proptest::{collection::vec, prelude::*};
 
-use crate::judge::redis::{INVALID_IDS, count};
+use crate::judge::redis::count;
 use crate::judge::scripts::*;
 use crate::judge::stream_groups::{read_new_entries, reading_in_group, stream_with_group};
 
-/// Generates a text that `xack` and `xclaim` must refuse. `$` is an ID only for `xread` and
-/// `xgroup_create`.
-fn invalid_id() -> impl Strategy<Value = String> {
-    prop_oneof![Just("$"), select(INVALID_IDS.to_vec())].prop_map(str::to_owned)
-}
-
 /// Generates entry numbers, some of which are past the end of the stream.
 fn entries() -> impl Strategy<Value = Vec<u8>> {
-    vec(0..10_u8, 0..5)
+    vec(0..10_u8, 1..5)
 }
 
 /// Generates an acknowledgement of some entries in [`GROUP`].
@@ -25,14 +18,13 @@ fn acknowledging() -> impl Strategy<Value = Step> {
     entries().prop_map(|entries| group_ack(STREAM, GROUP, entries))
 }
 
-/// R18: `xack` counts each pending entry once, whichever consumer received it, and ignores other
+/// R14: `xack` counts each pending entry once, whichever consumer received it, and ignores other
 /// IDs.
 pub fn xack_counts_only_pending_entries(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![
         1 => adding(1),
         2 => reading_in_group(),
         3 => acknowledging(),
-        1 => (0..3_u8, invalid_id()).prop_map(|(entry, id)| ack_invalid(entry, id)),
     ];
     let histories = after(stream_with_group(), step, 14);
     let ending = [group_ack(STREAM, GROUP, vec![0, 1, 2])];
@@ -53,7 +45,7 @@ pub fn xack_counts_only_pending_entries(property: &mut PropertyRunner<Script>) -
         .and_then(|| property.every(shrink::never([old_entries_are_removed]), matches_reference))
 }
 
-/// R17, R18, R22: a delivered entry is pending for its consumer and group until it is acknowledged.
+/// R19: a delivered entry is pending for its consumer and group until it is acknowledged.
 pub fn xpending_lists_unacknowledged_entries(property: &mut PropertyRunner<Script>) -> Verdict {
     let mut beginning = stream_with_group();
     beginning.push(group(STREAM, OTHER, START));
@@ -88,7 +80,6 @@ pub fn pending_entries_can_be_claimed(property: &mut PropertyRunner<Script>) -> 
         2 => reading_in_group(),
         1 => acknowledging(),
         3 => claiming,
-        1 => (0..3_u8, invalid_id()).prop_map(|(entry, id)| claim_invalid(entry, id)),
         1 => Just(pending(STREAM, GROUP)),
     ];
     let histories = after(stream_with_group(), step, 14);

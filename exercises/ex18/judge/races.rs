@@ -9,7 +9,6 @@ use crate::judge::Case;
 use crate::judge::model::delivers_once;
 use crate::judge::safety::{drain_twice, require_delivery};
 use crate::judge::scripts::{GROUP, QUEUE, START, STREAM, SUBJECT, TOPIC, create_stream_group, member};
-use crate::judge::waiters::{LEAVER, check_waiting_consumers, check_waiting_polls, check_waiting_subscribers};
 
 /// Returns a script that takes the steps `before`, races `first` against the operations `second`,
 /// and takes the steps `after`.
@@ -52,7 +51,7 @@ fn must_wake_next(step: &Step) -> bool {
         return false;
     };
     let is_next = matches!(first, Op::Receive(_) | Op::Take(_));
-    let provides_message = matches!(second[..], [Op::Publish | Op::Put | Op::DropConsumer(_)]);
+    let provides_message = matches!(second[..], [Op::Publish | Op::Put]);
     is_next && provides_message
 }
 
@@ -67,7 +66,7 @@ fn delivers_and_wakes(case: &Case<'_>) -> Result<(), Violation> {
 }
 
 /// Returns races among sends, polls and changes of a Kafka group's members.
-fn kafka_races() -> Vec<Vec<Step>> {
+pub fn kafka_races() -> Vec<Vec<Step>> {
     let two_members = [member(0), member(1), send(TOPIC, None), send(TOPIC, None)];
     let after_first_poll = [&two_members[..], &[poll(0)]].concat();
     let one_member = [send(TOPIC, None), member(0)];
@@ -82,7 +81,7 @@ fn kafka_races() -> Vec<Vec<Step>> {
 }
 
 /// Returns races among NATS publications and changes of subscriptions.
-fn nats_races() -> Vec<Vec<Step>> {
+pub fn nats_races() -> Vec<Vec<Step>> {
     let one_subscriber = [listen(0, SUBJECT)];
     // The next publication may remove the subject, whose only subscriber is gone.
     let dropped_subscriber = [listen(2, SUBJECT), stop_listening(2)];
@@ -97,7 +96,7 @@ fn nats_races() -> Vec<Vec<Step>> {
 }
 
 /// Returns races among RabbitMQ's declarations, publications and deliveries.
-fn rabbit_races() -> Vec<Vec<Step>> {
+pub fn rabbit_races() -> Vec<Vec<Step>> {
     let empty_queue = [declare(QUEUE), consume(0, QUEUE), consume(1, QUEUE)];
     let filled_queue = [&empty_queue[..], &[put(QUEUE), put(QUEUE)]].concat();
     let ending = [take_all(0), take_all(1)];
@@ -115,7 +114,7 @@ fn rabbit_races() -> Vec<Vec<Step>> {
 }
 
 /// Returns races among additions to a stream and the reads of its group.
-fn redis_races() -> Vec<Vec<Step>> {
+pub fn redis_races() -> Vec<Vec<Step>> {
     let read_after_each_id = [START, StreamId::Entry(0), StreamId::Entry(1)].map(|id| read(STREAM, id, None));
     let unread_entries = [add(STREAM, 2), create_stream_group()];
     let ending = [group_read_all(STREAM, GROUP)];
@@ -126,83 +125,15 @@ fn redis_races() -> Vec<Vec<Step>> {
     ]
 }
 
-/// R20: concurrent calls lose no message and deliver none twice.
-pub fn concurrent_calls_lose_and_repeat_nothing(property: &mut PropertyRunner<Script>) -> Verdict {
-    let mut scripts = [kafka_races(), nats_races(), rabbit_races(), redis_races()].concat();
-
-    // One of two creations of a group is refused, and a panic there does no harm.
-    if property.returns(&[add(STREAM, 1), create_stream_group(), create_stream_group()]) {
-        let ending = [group_read_all(STREAM, GROUP)];
-        scripts.push(racing(
-            &[add(STREAM, 2)],
-            Op::Group,
-            &[Op::Group, Op::GroupRead(0)],
-            &ending,
-        ));
-    }
-
-    let verdict = property
-        .races(scripts, delivers_and_wakes)
-        .and_then(|| check_waiting_polls(property))
-        .and_then(|| check_waiting_subscribers(property))
-        .and_then(|| check_waiting_consumers(property, &[Op::Put]));
-
-    let progress = [add(STREAM, 2), create_stream_group(), group_read_all(STREAM, GROUP)];
-    require_delivery(property, verdict, &progress)
+/// Requires that no schedule of the races in `scripts` loses or repeats a message.
+pub fn check_races(property: &mut PropertyRunner<Script>, scripts: Vec<Vec<Step>>) -> Verdict {
+    property.races(scripts, delivers_and_wakes)
 }
 
-/// R20, R4, R13, R19: concurrent acknowledgements, claims and creations lose and repeat nothing.
-pub fn concurrent_acknowledgements_lose_and_repeat_nothing(property: &mut PropertyRunner<Script>) -> Verdict {
-    let holding_one = [
-        declare(QUEUE),
-        consume(0, QUEUE),
-        consume(1, QUEUE),
-        put(QUEUE),
-        put(QUEUE),
-        take(0),
-    ];
-    let holding_both = [&holding_one[..], &[take(0)]].concat();
-    let requeue_and_take = [drop_consumer(0), consume(1, QUEUE), take_all(1)];
-
-    let one_pending = [
-        add(STREAM, 2),
-        create_stream_group(),
-        group_read(STREAM, GROUP, 0, Some(1)),
-    ];
-    let claim_and_read = [group_claim_all(STREAM, GROUP), group_read_all(STREAM, GROUP)];
-
-    let scripts = vec![
-        racing(&[], Op::CreateTopic, &[Op::Send], &group_reads_the_rest()),
-        racing(&holding_one, Op::Ack(0), &[Op::Take(0)], &requeue_and_take),
-        racing(
-            &holding_one,
-            Op::DropConsumer(0),
-            &[Op::Take(1), Op::Put],
-            &requeue_and_take,
-        ),
-        racing(&holding_both, Op::Take(1), &[Op::DropConsumer(0)], &requeue_and_take),
-        racing(&one_pending, Op::GroupAck, &[Op::GroupClaim(1)], &claim_and_read),
-        racing(&one_pending, Op::GroupAck, &[Op::GroupRead(0)], &claim_and_read),
-    ];
-    let verdict = check_waiting_consumers(property, &[Op::DropConsumer(LEAVER), Op::Put])
-        .and_then(|| property.races(scripts, delivers_and_wakes));
-
-    let progress = [&holding_one[..], &requeue_and_take].concat();
-    require_delivery(property, verdict, &progress)
-}
-
-/// R20: of two equal concurrent calls only one counts, and a concurrent `send` wakes a `poll`.
-pub fn concurrent_calls_return_exact_results(property: &mut PropertyRunner<Script>) -> Verdict {
-    let one_pending = [add(STREAM, 1), create_stream_group(), group_read_all(STREAM, GROUP)];
-    let equal_calls = vec![
-        racing(&[], Op::Send, &[Op::Send], &[]),
-        racing(&[add(STREAM, 1)], Op::Group, &[Op::Group], &[]),
-        racing(&one_pending, Op::GroupAck, &[Op::GroupAck], &[]),
-    ];
+/// R17: a `send` on another thread wakes a `poll`.
+pub fn concurrent_send_wakes_a_poll(property: &mut PropertyRunner<Script>) -> Verdict {
     let poll_listens_too_late = racing(&[member(0)], Op::Poll(0), &[Op::Send], &[]);
 
-    let verdict = property
-        .atomic(equal_calls)
-        .and_then(|| property.races(vec![poll_listens_too_late], is_woken));
-    require_delivery(property, verdict, &one_pending)
+    let verdict = property.races(vec![poll_listens_too_late], is_woken);
+    require_delivery(property, verdict, &[member(0), send(TOPIC, None), poll_all(0, 1)])
 }

@@ -2,55 +2,28 @@
 
 use std::collections::BTreeMap;
 
-use ex18_protocol::{Response, Script, Slot, Step, StreamId, steps::*};
-use judge::generators::related_names;
+use ex18_protocol::{Response, Script, StreamId, steps::*};
 use judge::{PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink, with_suffix};
 use proptest::collection::{btree_map, vec};
-use proptest::sample::select;
 use proptest::{option, prelude::*};
 
 use crate::judge::Case;
 use crate::judge::scripts::*;
 
-/// Strings that no command accepts as an ID.
-pub const INVALID_IDS: [&str; 18] = [
-    "abc",
-    "12-abc",
-    "x-1",
-    "1-2-3",
-    "12 3",
-    "",
-    "-",
-    "1-",
-    "-1",
-    "1--2",
-    " 1",
-    "1 ",
-    "1.5",
-    ">",
-    "*",
-    "$1",
-    "18446744073709551616",
-    "1-18446744073709551616",
-];
-
-/// Generates the `count` argument. Some counts overflow an integer type.
+/// Generates the `count` argument.
 pub fn count() -> impl Strategy<Value = Option<usize>> {
-    let huge = select(vec![1 << u8::BITS, 1 << u32::BITS, usize::MAX]);
-    option::of(prop_oneof![8 => 1..5_usize, 1 => huge])
+    option::of(1..5_usize)
 }
 
 /// Generates an ID whose position among the entries does not depend on the time.
 fn start_id() -> impl Strategy<Value = StreamId> {
     prop_oneof![
         4 => (0..12_u8).prop_map(StreamId::Entry),
-        2 => (0..12_u8).prop_map(StreamId::Before),
         1 => Just(START),
-        1 => Just(StreamId::Last),
     ]
 }
 
-/// R14: an id is `ms-seq`, and larger than all ids of its stream before, also within one
+/// R10: an id is `ms-seq`, and larger than all ids of its stream before, also within one
 /// millisecond.
 pub fn xadd_ids_increase_within_a_millisecond(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = (one_of_two(), 1..200_u16).prop_map(|(stream, entries)| add_in_order(stream, entries));
@@ -76,7 +49,7 @@ fn has_increasing_ids(case: &Case<'_>) -> Result<(), Violation> {
     Ok(())
 }
 
-/// R14: the first number of an id is the time, in milliseconds since 1970.
+/// R10: the first number of an id is the time, in milliseconds since 1970.
 pub fn xadd_id_starts_with_the_current_time(property: &mut PropertyRunner<Script>) -> Verdict {
     let many_entries_push_the_time_ahead = [add(STREAM, PAST_U8), add_dated(STREAM)];
     property.every(shrink::never([many_entries_push_the_time_ahead]), has_current_ids)
@@ -93,7 +66,7 @@ fn has_current_ids(case: &Case<'_>) -> Result<(), Violation> {
     Ok(())
 }
 
-/// R14: an entry keeps its fields.
+/// R10: an entry keeps its fields.
 pub fn stream_entries_keep_their_fields(property: &mut PropertyRunner<Script>) -> Verdict {
     let fields = btree_map("[a-z]{1,3}", "[a-zé ]{0,4}", 1..4);
     let step = prop_oneof![
@@ -115,14 +88,14 @@ fn unusual_fields() -> BTreeMap<String, String> {
     let numbers = (0..PAST_U8).map(|number| number.to_string());
 
     let mut fields = BTreeMap::new();
-    for name in related_names("id").into_iter().chain(numbers) {
+    for name in ["id", "ID"].map(String::from).into_iter().chain(numbers) {
         fields.insert(name, "a=b,\n".to_owned());
     }
     fields.insert("long".to_owned(), "é".repeat(3000));
     fields
 }
 
-/// R15: `xread` returns the entries after the given ID, in order, at most `count` of them.
+/// R11: `xread` returns the entries after the given ID, in order, at most `count` of them.
 pub fn xread_returns_the_entries_after_the_id(property: &mut PropertyRunner<Script>) -> Verdict {
     const MOST_OF_THE_BACKLOG: usize = 1050;
 
@@ -135,48 +108,24 @@ pub fn xread_returns_the_entries_after_the_id(property: &mut PropertyRunner<Scri
         add(STREAM, BACKLOG),
         read(STREAM, START, None),
         read(STREAM, StreamId::Entry(1), Some(MOST_OF_THE_BACKLOG)),
-        short_ids_agree(STREAM),
     ];
 
     property
         .cases(96)
         .forall(vec(step, 1..14), matches_reference)
         .and_then(|| property.every(shrink::never([long_read_is_cut_short]), matches_reference))
-        .and_then(|| property.every(shrink::by_steps([similar_streams_are_confused()]), matches_reference))
 }
 
-/// R15: ids compare as numbers, whatever their lengths, and the second number decides where the
-/// first is equal.
+/// R11: IDs compare as numbers, whatever their lengths.
 pub fn stream_ids_compare_as_numbers(property: &mut PropertyRunner<Script>) -> Verdict {
-    const ENTRIES: u8 = 255;
-    /// The current time in milliseconds has 13 digits, so no number here is close to it.
-    const NUMBERS: [u64; 9] = [0, 1, 2, 9, 10, 99, 999_999_999_999, 99_999_999_999_999, u64::MAX];
-    const PAST_I64: u64 = 1 << 63;
+    // The current time in milliseconds has 13 digits, so no number here is close to it.
+    let numbers = [0, 1, 9, 10, 999_999_999_999, 10_000_000_000_000];
 
-    let id = prop_oneof![
-        2 => select(NUMBERS.to_vec()).prop_map(StreamId::Number),
-        3 => (0..ENTRIES).prop_map(StreamId::Entry),
-        1 => (0..ENTRIES).prop_map(StreamId::Before),
-    ];
-    let step = (id, count()).prop_map(|(id, count)| read(STREAM, id, count));
-    let histories = after(vec![add(STREAM, ENTRIES.into())], step, 8);
-
-    let extreme_ids_overflow = vec![
-        add(STREAM, 2),
-        read(STREAM, START_UNLESS_TEXT, None),
-        read(STREAM, StreamId::Pair(9, u64::MAX), None),
-        read(STREAM, StreamId::EndOfMillisecond, None),
-        read(STREAM, StreamId::Pair(u64::MAX, u64::MAX), None),
-        read(STREAM, StreamId::Number(PAST_I64), None),
-    ];
-
-    property
-        .cases(16)
-        .forall(histories, matches_reference)
-        .and_then(|| property.every(shrink::by_steps([extreme_ids_overflow]), matches_reference))
+    let scripts = numbers.map(|number| [add(STREAM, 2), read(STREAM, StreamId::Number(number), None)]);
+    property.every(shrink::never(scripts), matches_reference)
 }
 
-/// R15: several streams are read at once, each from its own id and up to `count`; those without new
+/// R11: several streams are read at once, each from its own id and up to `count`; those without new
 /// entries are left out.
 pub fn several_streams_are_read_at_once(property: &mut PropertyRunner<Script>) -> Verdict {
     const FILLED_STREAMS: u8 = 3;
@@ -189,35 +138,4 @@ pub fn several_streams_are_read_at_once(property: &mut PropertyRunner<Script>) -
     ];
 
     property.cases(72).forall(vec(step, 1..12), matches_reference)
-}
-
-/// R15: an invalid ID is an error, and so are unequal numbers of streams and IDs.
-pub fn xread_rejects_invalid_ids(property: &mut PropertyRunner<Script>) -> Verdict {
-    let lengths_are_not_compared = vec![
-        add(STREAM, 2),
-        add(OTHER, 1),
-        read_unbalanced(2, 1),
-        read_unbalanced(1, 2),
-        read_unbalanced(1, 0),
-        read_unbalanced(0, 1),
-    ];
-
-    let mut scripts = INVALID_IDS.map(invalid_id_is_accepted).to_vec();
-    scripts.push(lengths_are_not_compared);
-    property.every(scripts, matches_reference)
-}
-
-/// Returns a script that passes the invalid `id` to `xread` and `xgroup_create`. The refused group
-/// must not have been created.
-fn invalid_id_is_accepted(id: &str) -> Vec<Step> {
-    const UNKNOWN_STREAM: Slot = 2;
-
-    vec![
-        add(STREAM, 2),
-        read_raw_id(STREAM, id.to_owned()),
-        read_raw_id(UNKNOWN_STREAM, id.to_owned()),
-        group_raw_id(STREAM, id.to_owned()),
-        group_raw_id(STREAM, "0".to_owned()),
-        read(STREAM, StreamId::Entry(0), None),
-    ]
 }

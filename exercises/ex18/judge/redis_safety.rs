@@ -1,12 +1,13 @@
-//! The critical checks of Redis Streams on sequential histories.
+//! The critical check of Redis Streams.
 
 use ex18_protocol::{Script, Slot, Step, StreamId, steps::*};
 use judge::{PropertyRunner, Verdict};
 use proptest::sample::select;
-use proptest::{collection::vec, option, prelude::*};
+use proptest::{collection::vec, prelude::*};
 
 use crate::judge::bursts::{BURST, loses_no_message};
-use crate::judge::model::delivers_once;
+use crate::judge::races::{check_races, redis_races};
+use crate::judge::redis::count;
 use crate::judge::safety::{Scripts, check_delivery};
 use crate::judge::scripts::*;
 
@@ -51,23 +52,6 @@ fn for_each_group(step: fn(Slot, Slot) -> Step) -> Vec<Step> {
         .collect()
 }
 
-/// Returns a script that creates a group again, and acknowledges nothing, an entry that is not
-/// pending and an unknown ID.
-fn refused_calls() -> Vec<Step> {
-    vec![
-        add(STREAM, 1),
-        create_stream_group(),
-        create_stream_group(),
-        group_ack(STREAM, GROUP, vec![]),
-        group_ack(STREAM, GROUP, vec![0, 1]),
-    ]
-}
-
-/// Generates the `count` argument. A huge count, which may overflow, is left to other checks.
-fn count() -> impl Strategy<Value = Option<usize>> {
-    option::of(1..5_usize)
-}
-
 /// Generates the ID of one of the first entries.
 fn entry_id() -> impl Strategy<Value = StreamId> {
     (0..12_u8).prop_map(StreamId::Entry)
@@ -75,20 +59,20 @@ fn entry_id() -> impl Strategy<Value = StreamId> {
 
 /// Generates an `xread` on one stream or on both.
 fn reading() -> impl Strategy<Value = Step> {
-    let id = prop_oneof![4 => entry_id(), 1 => select(vec![START, START_UNLESS_TEXT])];
+    let id = prop_oneof![4 => entry_id(), 1 => Just(START)];
     let one_stream = (one_of_two(), id, count()).prop_map(|(stream, id, count)| read(stream, id, count));
     let both_streams = (entry_id(), entry_id(), count())
         .prop_map(|(first_id, second_id, count)| read_several(vec![(STREAM, first_id), (OTHER, second_id)], count));
     prop_oneof![2 => one_stream, 1 => both_streams]
 }
 
-/// Generates any call but `xclaim`, or lets time pass.
-fn step_without_claim() -> impl Strategy<Value = Step> {
-    let start = prop_oneof![select(vec![START, START_UNLESS_TEXT]), Just(StreamId::Last), entry_id()];
-    let creating = (select(all_groups()), start).prop_map(|(target, start)| group(target.stream, target.group, start));
+/// Generates a call, or lets time pass.
+fn stream_step() -> impl Strategy<Value = Step> {
+    let start = prop_oneof![Just(START), entry_id()];
+    let creating = start.prop_map(|start| group(LATE_GROUP.stream, LATE_GROUP.group, start));
     let reading_in_group = (select(all_groups()), one_of_three(), count())
         .prop_map(|(target, consumer, count)| group_read(target.stream, target.group, consumer, count));
-    let acknowledging = (select(all_groups()), vec(0..8_u8, 0..4))
+    let acknowledging = (select(all_groups()), vec(0..8_u8, 1..4))
         .prop_map(|(target, entries)| group_ack(target.stream, target.group, entries));
 
     prop_oneof![
@@ -109,14 +93,17 @@ fn histories(step: impl Strategy<Value = Step>) -> impl Strategy<Value = Vec<Ste
     after(beginning, step, 24).prop_map(avoid_unknown_group)
 }
 
-/// Removes the calls on [`LATE_GROUP`] that precede its creation, and creates the group at the end
-/// if `history` does not. A panic at an unknown group does no harm, and so must not cap the mark.
+/// Makes `history` create [`LATE_GROUP`] exactly once, before any other call on that group. Other
+/// checks judge the calls on an unknown or existing group.
 fn avoid_unknown_group(history: Vec<Step>) -> Vec<Step> {
     let mut script = Vec::new();
     let mut is_created = false;
     for step in history {
         let is_on_late_group = target_of(&step) == Some(LATE_GROUP);
         if is_on_late_group && matches!(step, Step::group { .. }) {
+            if is_created {
+                continue;
+            }
             is_created = true;
         }
         if is_created || !is_on_late_group {
@@ -135,13 +122,12 @@ fn target_of(step: &Step) -> Option<Target> {
     match *step {
         Step::group { stream, group, .. }
         | Step::group_read { stream, group, .. }
-        | Step::group_ack { stream, group, .. }
-        | Step::group_claim { stream, group, .. } => Some(Target { stream, group }),
+        | Step::group_ack { stream, group, .. } => Some(Target { stream, group }),
         _ => None,
     }
 }
 
-/// R17, R14, R15, R16: `xread` and each group receive a stream's entries once each, in order.
+/// R13, R10, R11, R12: `xread` and each group receive a stream's entries once each, in order.
 pub fn stream_readers_skip_and_repeat_nothing(property: &mut PropertyRunner<Script>) -> Verdict {
     let mut similar_groups_are_confused = vec![add(STREAM, 1)];
     similar_groups_are_confused.extend(for_related(&[
@@ -157,9 +143,21 @@ pub fn stream_readers_skip_and_repeat_nothing(property: &mut PropertyRunner<Scri
             similar_streams_are_confused(),
             similar_groups_are_confused,
         ],
-        refused: vec![refused_calls()],
     };
-    check_delivery(property, histories(step_without_claim()), scripts)
+
+    // `xack` is not a core operation, so it may be missing.
+    let can_acknowledge = property.returns(&[
+        add(STREAM, 1),
+        create_stream_group(),
+        group_ack(STREAM, GROUP, vec![0, 1]),
+    ]);
+    let histories = histories(stream_step()).prop_map(move |mut script| {
+        script.retain(|step| can_acknowledge || !matches!(step, Step::group_ack { .. }));
+        script
+    });
+
+    check_delivery(property, histories, scripts)
+        .and_then(|| check_races(property, redis_races()))
         .and_then(|| property.burst(&[add_burst(BURST)], loses_no_message))
 }
 
@@ -178,40 +176,4 @@ fn sequence_numbers_compare_as_text() -> Vec<Step> {
         script.push(read(STREAM, StreamId::Entry(entry), Some(2)));
     }
     script
-}
-
-/// Returns a script that delivers `entries` entries to consumer 0, takes the `steps`, and then
-/// claims every entry.
-fn with_pending_entries(entries: u16, steps: &[Step]) -> Vec<Step> {
-    let mut script = vec![
-        add(STREAM, entries),
-        create_stream_group(),
-        group_read_all(STREAM, GROUP),
-    ];
-    script.extend_from_slice(steps);
-    script.push(group_claim_all(STREAM, GROUP));
-    script
-}
-
-/// R19, R18: an entry can be claimed from its delivery until its acknowledgement, and only then.
-pub fn entries_are_pending_until_acknowledged(property: &mut PropertyRunner<Script>) -> Verdict {
-    let claiming = (select(all_groups()), one_of_three(), vec(0..6_u8, 1..4))
-        .prop_map(|(target, consumer, entries)| group_claim(target.stream, target.group, consumer, entries));
-    let step = prop_oneof![3 => step_without_claim(), 1 => claiming];
-
-    let claim_own_entry = group_claim(STREAM, GROUP, 0, vec![0]);
-    let claim_foreign_entry = group_claim(STREAM, GROUP, 1, vec![1]);
-    let ack_claimed_entry = group_ack(STREAM, GROUP, vec![1]);
-    let ack_assumes_sorted_ids = with_pending_entries(PAST_U8, &[group_ack(STREAM, GROUP, vec![200, 7])]);
-    let pending_set_is_bounded = with_pending_entries(judge::BURST, &[]);
-
-    // The reads at the end show whether a claim has moved a group's position.
-    let scripts = Scripts {
-        ending: [for_each_group(group_claim_all), for_each_group(group_read_all)].concat(),
-        progress: with_pending_entries(3, &[claim_own_entry, claim_foreign_entry, ack_claimed_entry]),
-        fixed: vec![ack_assumes_sorted_ids],
-        refused: vec![refused_calls()],
-    };
-    check_delivery(property, histories(step), scripts)
-        .and_then(|| property.burst(&pending_set_is_bounded, delivers_once))
 }

@@ -1,22 +1,22 @@
-//! The critical checks of Kafka and NATS on sequential histories, and the procedure that all such
-//! checks share. `model` has their property.
+//! The critical checks of Kafka and NATS, and the procedure that all critical checks
+//! share. `model` has their property.
 
-use ex18_protocol::Reset::{Earliest, Latest};
+use ex18_protocol::Reset::Earliest;
 use ex18_protocol::{Response, Script, Slot, Step, steps::*};
 use judge::{Progress, PropertyRunner, Verdict, shrink, with_suffix};
-use proptest::bool::weighted;
 use proptest::prelude::*;
 use proptest::sample::{select, subsequence};
 
-use crate::judge::bursts::{BURST, SUBSCRIBER_BURST, loses_no_message};
+use crate::judge::bursts::{BURST, loses_no_message};
 use crate::judge::model::delivers_once;
+use crate::judge::races::{check_races, kafka_races, nats_races};
 use crate::judge::scripts::*;
+use crate::judge::waiters::{check_waiting_polls, check_waiting_subscribers};
 
 /// The number of histories that a critical check generates.
 const CASES: u32 = 96;
 
 /// The scripts of a critical check, apart from its generated histories.
-#[derive(Default)]
 pub struct Scripts {
     /// The steps that follow each generated history, and drain its consumers.
     pub ending: Vec<Step>,
@@ -24,9 +24,6 @@ pub struct Scripts {
     pub progress: Vec<Step>,
     /// Scripts for mistakes that generated histories are too small to reach.
     pub fixed: Vec<Vec<Step>>,
-    /// Scripts whose calls must be refused or ignored. If one of these scripts panics, the
-    /// generated histories that panic are skipped.
-    pub refused: Vec<Vec<Step>>,
 }
 
 /// Checks [`delivers_once`] on the generated `histories` and on `scripts`, and requires progress.
@@ -36,9 +33,7 @@ pub fn check_delivery(
     scripts: Scripts,
 ) -> Verdict {
     let histories = with_suffix(histories, &scripts.ending);
-    let verdict = property.tolerating_panics(&scripts.refused, |property| {
-        property.cases(CASES).forall(histories, delivers_once)
-    });
+    let verdict = property.cases(CASES).forall(histories, delivers_once);
 
     let mut listed = vec![scripts.progress.clone()];
     listed.extend(scripts.fixed);
@@ -73,10 +68,9 @@ fn member_of_both_topics(consumer: Slot) -> Step {
 fn kafka_step() -> impl Strategy<Value = Step> {
     let topics = || subsequence(vec![TOPIC, OTHER], 1..=2);
     let group = select(vec![Some(GROUP), Some(GROUP), Some(OTHER), None]);
-    let reset = select(vec![Earliest, Earliest, Latest]);
 
-    let joining = (one_of_three(), group, reset, topics())
-        .prop_map(|(consumer, group, reset, topics)| join(consumer, group, reset, topics));
+    let joining =
+        (one_of_three(), group, topics()).prop_map(|(consumer, group, topics)| join(consumer, group, Earliest, topics));
     let subscribing = (one_of_three(), topics()).prop_map(|(consumer, topics)| subscribe(consumer, topics));
     prop_oneof![
         16 => sending(2),
@@ -93,7 +87,7 @@ fn kafka_ending() -> Vec<Step> {
     [vec![member_of_both_topics(2)], drain_twice()].concat()
 }
 
-/// R7, R5: each group receives each message of its topics once, in order.
+/// R5, R4: each group receives each message of its topics once, in order.
 pub fn groups_receive_each_message_once(property: &mut PropertyRunner<Script>) -> Verdict {
     let similar_topics_are_confused = for_related(&[
         |slot| join(slot, Some(GROUP), Earliest, vec![slot]),
@@ -115,14 +109,15 @@ pub fn groups_receive_each_message_once(property: &mut PropertyRunner<Script>) -
         ending: kafka_ending(),
         progress: vec![send(TOPIC, None), member_of_both_topics(0), drain(0)],
         fixed: vec![similar_topics_are_confused, similar_groups_are_confused, log_is_bounded],
-        ..Scripts::default()
     };
     let beginning = vec![member_of_both_topics(0), member_of_both_topics(1)];
     check_delivery(property, after(beginning, kafka_step(), 40), scripts)
         .and_then(|| property.burst(&[send_burst(BURST)], loses_no_message))
+        .and_then(|| check_races(property, kafka_races()))
+        .and_then(|| check_waiting_polls(property))
 }
 
-/// R4, R7: a key stays in one partition, and a group receives each partition once, in order.
+/// R16, R5: a key stays in one partition, and a group receives each partition once, in order.
 pub fn partitions_keep_their_order(property: &mut PropertyRunner<Script>) -> Verdict {
     // The second topic appears when the members have already polled.
     let beginning = vec![
@@ -134,7 +129,7 @@ pub fn partitions_keep_their_order(property: &mut PropertyRunner<Script>) -> Ver
     ];
     // Creating a topic again must neither empty it nor change its number of partitions.
     let create_again = create(TOPIC, 3);
-    let step = prop_oneof![20 => kafka_step(), 1 => Just(create_again.clone())];
+    let step = prop_oneof![20 => kafka_step(), 1 => Just(create_again)];
 
     let mut keys_move = topic_and_partition_are_concatenated();
     keys_move.extend(send_keys(1, SOME_KEYS));
@@ -145,26 +140,14 @@ pub fn partitions_keep_their_order(property: &mut PropertyRunner<Script>) -> Ver
         ending: kafka_ending(),
         progress: [latest_member_skips_unread_partitions(), drain_twice()].concat(),
         fixed: vec![keys_move],
-        refused: vec![vec![create_again; 2]],
     };
     check_delivery(property, after(beginning, step, 40), scripts)
-        .and_then(|| property.burst(&table_of_keys_is_bounded(), delivers_once))
 }
 
 /// The number of keys that a fixed script uses a second time.
 const SOME_KEYS: u8 = 9;
 
-/// Returns a burst that catches a producer which remembers the partitions of recent keys only.
-fn table_of_keys_is_bounded() -> Vec<Step> {
-    let mut script = vec![create(TOPIC, 4)];
-    script.extend(send_keys(TOPIC, SOME_KEYS));
-    script.push(spread(TOPIC, judge::BURST, "other-{}".to_owned()));
-    script.extend(send_keys(TOPIC, SOME_KEYS));
-    script
-}
-
-/// Generates publications on two subjects while subscribers come, read and go. Some histories end
-/// by dropping the client.
+/// Generates publications on two subjects while subscribers come, read and go.
 fn nats_history() -> impl Strategy<Value = Vec<Step>> {
     let step = prop_oneof![
         6 => (one_of_three(), one_of_two()).prop_map(|(subscriber, subject)| listen(subscriber, subject)),
@@ -173,25 +156,15 @@ fn nats_history() -> impl Strategy<Value = Vec<Step>> {
         10 => one_of_three().prop_map(receive),
         1 => Just(idle()),
     ];
-    let history = after(vec![listen(0, SUBJECT), listen(1, SUBJECT)], step, 24);
-
-    (history, weighted(0.2)).prop_map(|(mut script, drops_the_client)| {
-        if drops_the_client {
-            script.push(disconnect());
-        }
-        script
-    })
+    after(vec![listen(0, SUBJECT), listen(1, SUBJECT)], step, 24)
 }
 
-/// R9, R10: each subscriber receives each later message of its subject once, in order.
+/// R6, R7: each subscriber receives each later message of its subject once, in order.
 pub fn subscribers_receive_each_message_once(property: &mut PropertyRunner<Script>) -> Verdict {
-    // A subscriber that lags may get `None` once before its remaining messages.
-    let channel_is_bounded = vec![
-        listen(0, SUBJECT),
-        publish(SUBJECT, BACKLOG),
-        receive_all(0),
-        receive_all(0),
-    ];
+    /// The capacity of the channel in the course text.
+    const UNREAD: u16 = 100;
+
+    let channel_is_too_small = vec![listen(0, SUBJECT), publish(SUBJECT, UNREAD), receive_all(0)];
 
     let scripts = Scripts {
         ending: one_of_three().map(receive_all).collect(),
@@ -199,10 +172,10 @@ pub fn subscribers_receive_each_message_once(property: &mut PropertyRunner<Scrip
         fixed: vec![
             similar_subjects_are_confused(),
             subscribers_are_limited(),
-            channel_is_bounded,
+            channel_is_too_small,
         ],
-        ..Scripts::default()
     };
     check_delivery(property, nats_history(), scripts)
-        .and_then(|| property.burst(&[publish_burst(SUBSCRIBER_BURST)], loses_no_message))
+        .and_then(|| check_races(property, nats_races()))
+        .and_then(|| check_waiting_subscribers(property))
 }

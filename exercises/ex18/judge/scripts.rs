@@ -24,8 +24,6 @@ pub const UPPER_CASE: Slot = 200;
 
 /// The ID `0`, which is before every entry.
 pub const START: StreamId = StreamId::Number(0);
-/// The ID `9`, which is before every entry as a number, but after every entry as text.
-pub const START_UNLESS_TEXT: StreamId = StreamId::Number(9);
 
 /// More messages than a buffer of 1,024 holds.
 pub const BACKLOG: u16 = 1100;
@@ -158,26 +156,6 @@ pub fn queue_is_bounded() -> Vec<Step> {
     let mut script = vec![declare(QUEUE), consume(0, QUEUE)];
     script.extend(vec![put(QUEUE); BACKLOG.into()]);
     script.push(take_all(0));
-    script
-}
-
-/// Returns scripts that catch a limit on the redeliveries of a message, or on the messages that a
-/// consumer holds.
-pub fn redelivery_is_limited() -> Vec<Vec<Step>> {
-    const MANY_CONSUMERS: usize = 30;
-
-    let many_redeliveries = pass_from_consumer_to_consumer(2, MANY_CONSUMERS);
-    let many_held_messages = pass_from_consumer_to_consumer(PAST_U8.into(), 2);
-    vec![many_redeliveries, many_held_messages]
-}
-
-/// Returns a script in which each consumer replaces the previous one, and takes all its messages.
-fn pass_from_consumer_to_consumer(messages: usize, consumers: usize) -> Vec<Step> {
-    let mut script = vec![declare(QUEUE)];
-    script.extend(vec![put(QUEUE); messages]);
-    for _ in 0..consumers {
-        script.extend([consume(0, QUEUE), take_all(0)]);
-    }
     script
 }
 

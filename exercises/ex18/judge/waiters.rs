@@ -4,8 +4,8 @@
 
 use ex18_protocol::{Op, Reset::Earliest, Script, Slot, Step, steps::*};
 use judge::{PropertyRunner, Verdict, with_suffix};
-use proptest::sample::{select, subsequence};
-use proptest::{collection::vec, prelude::*};
+use proptest::prelude::*;
+use proptest::sample::subsequence;
 
 use crate::judge::model::delivers_once;
 use crate::judge::scripts::{OTHER, QUEUE, SUBJECT, TOPIC, drain, member};
@@ -14,17 +14,14 @@ const CASES: u32 = 48;
 /// The most events during one wait.
 const MAX_EVENTS: usize = 3;
 
-/// The consumer or subscriber that is dropped during the wait. In RabbitMQ, it holds messages.
-pub const LEAVER: Slot = 0;
+/// The consumer or subscriber that is dropped during the wait.
+const LEAVER: Slot = 0;
 /// The consumers or subscribers that wait for the messages of the events.
 const WAITERS: [Slot; 3] = [1, 2, 3];
 /// A waiter on another topic, subject or queue, which gets no message.
 const BYSTANDER: Slot = 4;
 /// The consumer or subscriber that is created during the wait.
 const NEWCOMER: Slot = 5;
-
-/// The most messages that [`LEAVER`] holds.
-const MAX_HELD: usize = 4;
 
 /// Returns the `call` of each of the [`WAITERS`] and of the [`BYSTANDER`].
 fn waiting_calls(call: fn(Slot) -> Op) -> Vec<Op> {
@@ -101,16 +98,16 @@ pub fn check_waiting_subscribers(property: &mut PropertyRunner<Script>) -> Verdi
         .forall(with_suffix(histories, &ending), delivers_once)
 }
 
-/// Requires that no consumer keeps waiting while its queue has a message, after any of `events`.
-pub fn check_waiting_consumers(property: &mut PropertyRunner<Script>, events: &[Op]) -> Verdict {
+/// Helper: requires that no consumer keeps waiting while its queue has a message.
+pub fn check_waiting_consumers(property: &mut PropertyRunner<Script>) -> Verdict {
     // `next` takes `&self`, so two tasks can wait on the same consumer.
     let mut calls = waiting_calls(Op::Take);
     calls.push(Op::Take(WAITERS[0]));
 
-    let events = vec(select(events.to_vec()), 1..=MAX_EVENTS);
-    let histories = (0..=MAX_HELD, several_of(calls), events).prop_map(|(held, waiters, events)| {
-        let mut script = queues_with_held_messages(held);
-        script.push(while_waiting(waiters, events));
+    let histories = (several_of(calls), 1..=MAX_EVENTS).prop_map(|(waiters, messages)| {
+        let mut script = vec![declare(QUEUE), declare(OTHER), consume(BYSTANDER, OTHER)];
+        script.extend(WAITERS.map(|worker| consume(worker, QUEUE)));
+        script.push(while_waiting(waiters, vec![Op::Put; messages]));
         script
     });
 
@@ -118,15 +115,4 @@ pub fn check_waiting_consumers(property: &mut PropertyRunner<Script>, events: &[
     property
         .cases(CASES)
         .forall(with_suffix(histories, &ending), delivers_once)
-}
-
-/// Returns the steps that create all consumers, and let [`LEAVER`] take `held` messages.
-fn queues_with_held_messages(held: usize) -> Vec<Step> {
-    let mut script = vec![declare(QUEUE), declare(OTHER), consume(LEAVER, QUEUE)];
-    script.extend(vec![put(QUEUE); held]);
-    script.push(take_all(LEAVER));
-
-    script.extend(WAITERS.map(|worker| consume(worker, QUEUE)));
-    script.push(consume(BYSTANDER, OTHER));
-    script
 }

@@ -11,8 +11,6 @@ pub const RACE_TIMEOUT_MS: u64 = 120;
 /// An operation in a race or during a wait, on topic, subject, queue, stream or group 0.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Op {
-    /// Creates the topic with two partitions.
-    CreateTopic,
     /// Sends the next message, without a key.
     Send,
     /// Creates a member of the group and subscribes it.
@@ -35,27 +33,16 @@ pub enum Op {
     Put,
     /// Receives a message of the queue.
     Take(Slot),
-    /// Acknowledges the first message that a consumer holds.
-    Ack(Slot),
-    /// Drops a consumer of the queue.
-    DropConsumer(Slot),
     /// Adds the next entry. This operation must precede the reads of its race.
     Add,
-    /// Creates the group at the start of the stream.
-    Group,
     /// Reads all new entries for a consumer of the group.
     GroupRead(Slot),
-    /// Acknowledges entry 0.
-    GroupAck,
-    /// Claims entry 0 for a consumer.
-    GroupClaim(Slot),
 }
 
 impl std::fmt::Display for Op {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         let wait = format!("Duration::from_millis({RACE_TIMEOUT_MS})");
         let code = match self {
-            Self::CreateTopic => r#"producer.create_topic("t0", 2).await"#.to_owned(),
             Self::Send => r#"producer.send("t0", None, /* the next message */).await"#.to_owned(),
             Self::Join(slot) => {
                 format!(r#"c{slot} = StreamConsumer::new(/* group "g0" */); c{slot}.subscribe(&["t0"])"#)
@@ -69,13 +56,8 @@ impl std::fmt::Display for Op {
             Self::Declare => r#"channel.queue_declare("q0").await"#.to_owned(),
             Self::Put => r#"channel.basic_publish("", "q0", /* the next message */).await"#.to_owned(),
             Self::Take(slot) => format!("timeout({wait}, w{slot}.next()).await"),
-            Self::Ack(slot) => format!("w{slot}.basic_ack(/* the first that it holds */).await"),
-            Self::DropConsumer(slot) => format!("drop(w{slot})"),
             Self::Add => r#"ids.push(redis.xadd("x0", /* the next entry */).await?)"#.to_owned(),
-            Self::Group => r#"redis.xgroup_create("x0", "g0", "0").await"#.to_owned(),
             Self::GroupRead(slot) => format!(r#"redis.xreadgroup("g0", "c{slot}", "x0", None).await"#),
-            Self::GroupAck => r#"redis.xack("x0", "g0", &[&ids[0]]).await"#.to_owned(),
-            Self::GroupClaim(slot) => format!(r#"redis.xclaim("x0", "g0", "c{slot}", &[&ids[0]]).await"#),
         };
         f.write_str(&code)
     }
@@ -96,8 +78,6 @@ pub enum Outcome {
     Payload(Option<String>),
     /// The numbers of the returned entries, or `None` on error.
     Entries(Option<Vec<u32>>),
-    /// The result of `xack`, or `None` on error.
-    Count(Option<usize>),
     /// The call returned only when its time was up.
     AtTimeout(Box<Outcome>),
 }

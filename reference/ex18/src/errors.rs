@@ -4,7 +4,7 @@
 #[derive(Debug)]
 pub struct KafkaError(pub String);
 
-/// A failed NATS operation, such as using an empty address or subject.
+/// A failed NATS operation.
 #[derive(Debug)]
 pub struct NatsError(pub String);
 

@@ -23,7 +23,7 @@ pub struct Message {
     pub topic: String,
     /// The partition of a Kafka topic.
     pub partition: u32,
-    /// The position in the partition or queue, starting at 0.
+    /// The position in the partition, starting at 0.
     pub offset: u64,
     /// The key that selects the Kafka partition.
     pub key: Option<String>,

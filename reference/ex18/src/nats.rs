@@ -10,27 +10,21 @@ use crate::{Message, NatsError};
 /// A client with its own simulated server.
 #[derive(Debug)]
 pub struct NatsClient {
-    server: String,
     /// The subscribers of each subject. Each has its own channel, so a slow one cannot affect the
     /// others.
     subjects: Mutex<HashMap<String, Vec<UnboundedSender<Message>>>>,
 }
 
-/// Simulates connecting to a server. Fails only if the address is empty.
-pub async fn nats_connect(server: &str) -> Result<NatsClient, NatsError> {
-    if server.is_empty() {
-        return Err(NatsError("an address is needed".to_owned()));
-    }
+/// Simulates connecting to a server. Accepts any address.
+pub async fn nats_connect(_server: &str) -> Result<NatsClient, NatsError> {
     Ok(NatsClient {
-        server: server.to_owned(),
         subjects: Mutex::default(),
     })
 }
 
 impl NatsClient {
-    /// Delivers a message to all current subscribers. Fails if `subject` is empty.
+    /// Delivers a message to all current subscribers.
     pub async fn publish(&self, subject: &str, payload: &[u8]) -> Result<(), NatsError> {
-        self.check(subject)?;
         let message = Message::new(subject, payload.to_vec());
         let mut subjects = self.subjects.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(subscribers) = subjects.get_mut(subject) {
@@ -43,21 +37,12 @@ impl NatsClient {
         Ok(())
     }
 
-    /// Subscribes to future messages, without affecting other subscribers. Fails if `subject` is
-    /// empty.
+    /// Subscribes to future messages, without affecting other subscribers.
     pub async fn subscribe(&self, subject: &str) -> Result<NatsSubscription, NatsError> {
-        self.check(subject)?;
         let (subscriber, messages) = unbounded_channel();
         let mut subjects = self.subjects.lock().unwrap_or_else(PoisonError::into_inner);
         subjects.entry(subject.to_owned()).or_default().push(subscriber);
         Ok(NatsSubscription { messages })
-    }
-
-    fn check(&self, subject: &str) -> Result<(), NatsError> {
-        if subject.is_empty() {
-            return Err(NatsError(format!("{}: a subject is needed", self.server)));
-        }
-        Ok(())
     }
 }
 

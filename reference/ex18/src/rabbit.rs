@@ -1,4 +1,4 @@
-//! RabbitMQ: queues with competing consumers. A message is deleted only once it is acknowledged.
+//! RabbitMQ: queues with competing consumers.
 
 mod consumer;
 mod queue;
@@ -18,8 +18,8 @@ pub struct RabbitConnection {
 
 impl RabbitConnection {
     /// Simulates connecting to a server. Accepts any address.
-    pub async fn connect(uri: &str) -> Result<Self, RabbitError> {
-        let server = Arc::new(Queues::new(uri));
+    pub async fn connect(_uri: &str) -> Result<Self, RabbitError> {
+        let server = Arc::new(Queues::default());
         Ok(Self { server })
     }
 
@@ -43,18 +43,15 @@ impl RabbitChannel {
         Ok(())
     }
 
-    /// Publishes a message to the queue named by `routing_key`. Fails if that queue does not exist
-    /// or `exchange` is not the default exchange, `""`.
-    pub async fn basic_publish(&self, exchange: &str, routing_key: &str, payload: &[u8]) -> Result<(), RabbitError> {
-        if !exchange.is_empty() {
-            return Err(self.server.refusal(&format!("no exchange `{exchange}`")));
-        }
-        self.server.put(Message::new(routing_key, payload.to_vec()))
+    /// Publishes a message to the queue named by `routing_key`, which is created if needed.
+    /// Every exchange routes like the default exchange.
+    pub async fn basic_publish(&self, _exchange: &str, routing_key: &str, payload: &[u8]) -> Result<(), RabbitError> {
+        self.server.put(Message::new(routing_key, payload.to_vec()));
+        Ok(())
     }
 
-    /// Adds a competing consumer to `queue`. Fails if the queue does not exist.
-    pub async fn basic_consume(&self, queue: &str, consumer_tag: &str) -> Result<RabbitConsumer, RabbitError> {
-        self.server.require(queue)?;
-        Ok(RabbitConsumer::new(Arc::clone(&self.server), queue, consumer_tag))
+    /// Adds a competing consumer to `queue`.
+    pub async fn basic_consume(&self, queue: &str, _consumer_tag: &str) -> Result<RabbitConsumer, RabbitError> {
+        Ok(RabbitConsumer::new(Arc::clone(&self.server), queue))
     }
 }

@@ -54,7 +54,7 @@ pub struct KafkaConfig {
     pub bootstrap_servers: String,
     /// The consumer's group; without one, the consumer reads on its own.
     pub group_id: Option<String>,
-    /// The starting point when there is no position: `earliest` or `latest` (R8).
+    /// The starting point when there is no position: `earliest` or `latest` (R18).
     pub auto_offset_reset: String,
 }
 
@@ -70,7 +70,8 @@ impl KafkaConfig {
     }
 }
 
-/// A handle to a producer's topics; its clones refer to the same topics (R5, extension).
+/// A handle to a producer's topics; its clones refer to the same topics. The course's type,
+/// `Arc<RwLock<HashMap<String, VecDeque<Message>>>>`, is accepted too.
 #[derive(Clone)]
 pub struct Topics {
     // Your choice.
@@ -78,6 +79,8 @@ pub struct Topics {
 
 /// A Kafka producer.
 pub struct FutureProducer {
+    /// The handle that consumers read through.
+    pub topics: Topics,
     // Your choice.
 }
 
@@ -87,23 +90,13 @@ impl FutureProducer {
         todo!("new {config:?}")
     }
 
-    /// Returns the handle for consumers (R5, extension).
-    pub fn topics(&self) -> Topics {
-        todo!()
-    }
-
-    /// Creates a topic with `partitions` partitions (R4, extension).
-    pub async fn create_topic(&self, topic: &str, partitions: u32) -> Result<(), KafkaError> {
-        todo!("create_topic {topic} {partitions}")
-    }
-
     /// Sends a message and returns its partition and offset (R3).
     pub async fn send(&self, topic: &str, key: Option<&str>, payload: &[u8]) -> Result<(i32, i64), KafkaError> {
         todo!("send {topic} {key:?} {payload:?}")
     }
 }
 
-/// A Kafka consumer, alone or in a group (R5, R7).
+/// A Kafka consumer, alone or in a group (R4, R5).
 pub struct StreamConsumer {
     // Your choice.
 }
@@ -115,12 +108,12 @@ impl StreamConsumer {
         todo!("new {config:?}")
     }
 
-    /// Subscribes to these topics, and to no others (R5).
+    /// Subscribes to these topics, and to no others (R4).
     pub fn subscribe(&mut self, topics: &[&str]) {
         todo!("subscribe {topics:?}")
     }
 
-    /// Returns the next message, waiting for at most `timeout` (R5, R6).
+    /// Returns the next message, waiting for at most `timeout` (R4, R17).
     pub async fn poll(&mut self, timeout: Duration) -> Option<Message> {
         todo!("poll {timeout:?}")
     }
@@ -141,25 +134,24 @@ pub async fn nats_connect(server: &str) -> Result<NatsClient, NatsError> {
 }
 
 impl NatsClient {
-    /// Delivers a message to all subscribers of the subject (R9).
+    /// Delivers a message to all subscribers of the subject (R6).
     pub async fn publish(&self, subject: &str, payload: &[u8]) -> Result<(), NatsError> {
         todo!("publish {subject} {payload:?}")
     }
 
-    /// Subscribes to a subject (R9).
+    /// Subscribes to a subject (R6).
     pub async fn subscribe(&self, subject: &str) -> Result<NatsSubscription, NatsError> {
         todo!("subscribe {subject}")
     }
 }
 
-/// A subscription (R10).
+/// A subscription (R7).
 pub struct NatsSubscription {
     // Your choice.
 }
 
 impl NatsSubscription {
-    /// Waits for the next message; returns `None` once the client is dropped and everything has
-    /// been read (R10).
+    /// Waits for the next message (R7).
     pub async fn next(&mut self) -> Option<Message> {
         todo!()
     }
@@ -180,7 +172,7 @@ impl RabbitConnection {
         todo!("connect {uri}")
     }
 
-    /// Creates a channel; all channels see the same queues (R11).
+    /// Creates a channel; all channels see the same queues (R8).
     pub fn create_channel(&self) -> RabbitChannel {
         todo!()
     }
@@ -192,36 +184,31 @@ pub struct RabbitChannel {
 }
 
 impl RabbitChannel {
-    /// Creates a queue if it does not exist (R11).
+    /// Creates a queue if it does not exist (R8).
     pub async fn queue_declare(&self, name: &str) -> Result<(), RabbitError> {
         todo!("queue_declare {name}")
     }
 
-    /// Publishes to the default exchange, `""` (R11).
+    /// Publishes to the default exchange, `""` (R8).
     pub async fn basic_publish(&self, exchange: &str, routing_key: &str, payload: &[u8]) -> Result<(), RabbitError> {
         todo!("basic_publish {exchange} {routing_key} {payload:?}")
     }
 
-    /// Creates a consumer of a declared queue (R11, R12).
+    /// Creates a consumer of a declared queue (R8, R9).
     pub async fn basic_consume(&self, queue: &str, consumer_tag: &str) -> Result<RabbitConsumer, RabbitError> {
         todo!("basic_consume {queue} {consumer_tag}")
     }
 }
 
-/// A consumer; the messages that it holds return to the queue when it is dropped (R13).
+/// A consumer of a queue.
 pub struct RabbitConsumer {
     // Your choice.
 }
 
 impl RabbitConsumer {
-    /// Returns the oldest message that no consumer holds (R12).
+    /// Removes and returns the oldest message (R9).
     pub async fn next(&self) -> Option<Message> {
         todo!()
-    }
-
-    /// Acknowledges a message that this consumer holds (R13, extension).
-    pub async fn basic_ack(&self, message: &Message) -> Result<(), RabbitError> {
-        todo!("basic_ack {message:?}")
     }
 }
 
@@ -237,13 +224,13 @@ pub struct RedisStreams {
 /// An entry of a stream.
 #[derive(Clone, Debug)]
 pub struct StreamEntry {
-    /// The ID, `ms-seq` (R14).
+    /// The ID, `ms-seq` (R10).
     pub id: String,
     /// The entry's fields.
     pub fields: HashMap<String, String>,
 }
 
-/// The state of a group (R17).
+/// The state of a group (R13).
 #[derive(Clone, Debug)]
 pub struct ConsumerGroup {
     /// The name.
@@ -263,12 +250,12 @@ impl RedisStreams {
         todo!()
     }
 
-    /// Appends an entry and returns its ID (R14).
+    /// Appends an entry and returns its ID (R10).
     pub async fn xadd(&self, stream: &str, fields: HashMap<String, String>) -> Result<String, RedisError> {
         todo!("xadd {stream} {fields:?}")
     }
 
-    /// Returns the entries after an ID, for each stream (R15).
+    /// Returns the entries after an ID, for each stream (R11).
     pub async fn xread(
         &self,
         streams: &[&str],
@@ -278,12 +265,12 @@ impl RedisStreams {
         todo!("xread {streams:?} {ids:?} {count:?}")
     }
 
-    /// Creates a group (R16).
+    /// Creates a group (R12).
     pub async fn xgroup_create(&self, stream: &str, group: &str, start_id: &str) -> Result<(), RedisError> {
         todo!("xgroup_create {stream} {group} {start_id}")
     }
 
-    /// Delivers the group's next entries (R17).
+    /// Delivers the group's next entries (R13).
     pub async fn xreadgroup(
         &self,
         group: &str,
@@ -294,11 +281,25 @@ impl RedisStreams {
         todo!("xreadgroup {group} {consumer} {stream} {count:?}")
     }
 
-    /// Acknowledges entries and returns how many were pending (R18).
+    /// Acknowledges entries and returns how many were pending (R14).
     pub async fn xack(&self, stream: &str, group: &str, ids: &[&str]) -> Result<usize, RedisError> {
         todo!("xack {stream} {group} {ids:?}")
     }
+}
 
+/// A Redis error.
+#[derive(Debug)]
+pub struct RedisError(pub String);
+
+// Optional extensions. You may leave them unwritten, or delete them.
+impl FutureProducer {
+    /// Creates a topic with `partitions` partitions (R16, extension).
+    pub async fn create_topic(&self, topic: &str, partitions: u32) -> Result<(), KafkaError> {
+        todo!("create_topic {topic} {partitions}")
+    }
+}
+
+impl RedisStreams {
     /// Transfers pending entries to a consumer (R19, extension).
     pub async fn xclaim(
         &self,
@@ -310,12 +311,8 @@ impl RedisStreams {
         todo!("xclaim {stream} {group} {consumer} {ids:?}")
     }
 
-    /// Returns the state of a group (R17, extension).
+    /// Returns the state of a group (R19, extension).
     pub async fn xinfo_group(&self, stream: &str, group: &str) -> Result<ConsumerGroup, RedisError> {
         todo!("xinfo_group {stream} {group}")
     }
 }
-
-/// A Redis error.
-#[derive(Debug)]
-pub struct RedisError(pub String);

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use ex18_protocol::{Accepted, Op, Outcome, Received, Response, Slot, Step, steps};
+use ex18_protocol::{Op, Outcome, Received, Response, Slot, Step, steps};
 
 use crate::judge::Case;
-use crate::judge::scripts::{GROUP, QUEUE, STREAM, SUBJECT, TOPIC, create_stream_group, member};
+use crate::judge::scripts::{GROUP, QUEUE, STREAM, SUBJECT, TOPIC, member};
 
 /// A step and its response.
 #[derive(Clone)]
@@ -57,7 +57,7 @@ impl Numbering {
         let first_message = self.messages + 1;
         self.messages += match step {
             Step::publish { messages, .. } => u32::from(*messages),
-            Step::send { .. } | Step::put { .. } | Step::take_meanwhile { .. } | Step::take_cancelled { .. } => 1,
+            Step::send { .. } | Step::put { .. } | Step::take_meanwhile { .. } => 1,
             _ => 0,
         };
         first_message
@@ -151,7 +151,6 @@ fn interleavings(earlier: &[Call], first: &[Call], second: &[Call]) -> Vec<Vec<C
 /// Returns the ordinary step that makes the same call as `op`.
 fn as_step(op: Op) -> Step {
     match op {
-        Op::CreateTopic => steps::create(TOPIC, 2),
         Op::Send => steps::send(TOPIC, None),
         Op::Join(consumer) => member(consumer),
         Op::Poll(consumer) => steps::poll(consumer),
@@ -163,13 +162,8 @@ fn as_step(op: Op) -> Step {
         Op::Declare => steps::declare(QUEUE),
         Op::Put => steps::put(QUEUE),
         Op::Take(worker) => steps::take(worker),
-        Op::Ack(worker) => steps::ack(worker, 0),
-        Op::DropConsumer(worker) => steps::drop_consumer(worker),
         Op::Add => steps::add(STREAM, 1),
-        Op::Group => create_stream_group(),
         Op::GroupRead(consumer) => steps::group_read(STREAM, GROUP, consumer, None),
-        Op::GroupAck => steps::group_ack(STREAM, GROUP, vec![0]),
-        Op::GroupClaim(consumer) => steps::group_claim(STREAM, GROUP, consumer, vec![0]),
     }
 }
 
@@ -177,7 +171,6 @@ fn as_step(op: Op) -> Step {
 fn as_response(op: Op, outcome: Outcome) -> Option<Response> {
     let response = match (op, outcome) {
         (_, Outcome::AtTimeout(outcome)) => return as_response(op, *outcome),
-        (Op::CreateTopic, Outcome::IsOk(is_ok)) => Response::create(is_ok),
         (Op::Send, Outcome::Record(record)) => Response::send(record),
         (Op::Join(_), Outcome::Done) => Response::join(None),
         (Op::Poll(_), Outcome::Record(record)) => Response::poll(record),
@@ -189,13 +182,8 @@ fn as_response(op: Op, outcome: Outcome) -> Option<Response> {
         (Op::Declare, Outcome::IsOk(is_ok)) => Response::declare(is_ok),
         (Op::Put, Outcome::IsOk(is_ok)) => Response::put(is_ok),
         (Op::Take(_), Outcome::Payload(payload)) => Response::take(payload),
-        (Op::Ack(_), Outcome::IsOk(is_ok)) => Response::ack(Accepted(Some(is_ok))),
-        (Op::DropConsumer(_), Outcome::Done) => Response::drop_consumer(()),
         (Op::Add, Outcome::IsOk(is_ok)) => Response::add(is_ok),
-        (Op::Group, Outcome::IsOk(is_ok)) => Response::group(Accepted(Some(is_ok))),
         (Op::GroupRead(_), Outcome::Entries(entries)) => Response::group_read(entries),
-        (Op::GroupAck, Outcome::Count(count)) => Response::group_ack(count),
-        (Op::GroupClaim(_), Outcome::Entries(entries)) => Response::group_claim(entries),
         _ => return None,
     };
     Some(response)

@@ -1,4 +1,5 @@
-//! The state of the model of Kafka: the messages sent, the consumers, and the progress of each group.
+//! The state of the model of Kafka: the messages sent, the consumers, and the progress of each
+//! group.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,44 +1,31 @@
-//! The model of RabbitMQ: a message has one holder at a time, and stays until its holder
-//! acknowledges it.
+//! The model of RabbitMQ: each message of a queue goes to one consumer, in order.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ex18_protocol::{Accepted, Response, Slot, Step, name};
+use ex18_protocol::{Response, Slot, Step, name};
 
 use super::{Call, Model, not_woken};
 use crate::judge::Mismatch;
 
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum State {
-    Ready,
-    HeldBy(Slot),
-    Acknowledged,
-}
-
 struct Queued {
     payload: String,
     queue: Slot,
-    state: State,
-    /// Whether the message must be delivered. It need not be if its queue was unknown, or if its
-    /// holder has tried to acknowledge it.
+    /// The consumer that has received the message.
+    receiver: Option<Slot>,
+    /// Whether the message must be delivered. It need not be if its queue was unknown.
     is_owed: bool,
-    /// Whether the message must come before newer messages. It need not once a consumer of its
-    /// queue has been dropped, because that consumer may have prefetched the message.
-    is_ordered: bool,
 }
 
 impl Queued {
     /// Returns whether a consumer of `queue` that asks for a message must be able to get this one.
     fn is_available_in(&self, queue: Slot) -> bool {
-        self.queue == queue && self.is_owed && self.state == State::Ready
+        self.queue == queue && self.is_owed && self.receiver.is_none()
     }
 }
 
 /// A live consumer. Messages are given by their index in [`Rabbit::messages`].
 struct Consumer {
     queue: Slot,
-    /// The messages that the driver has not tried to acknowledge.
-    held: Vec<usize>,
     /// The most recently published message that the consumer has received.
     newest: Option<usize>,
 }
@@ -52,28 +39,15 @@ pub struct Rabbit {
 }
 
 impl Model for Rabbit {
-    /// Acknowledgements of messages that the consumer does not hold must have no effect, so the
-    /// model ignores them, whatever they return.
     fn apply(&mut self, call: &Call) -> Result<(), Mismatch> {
         match (&call.step, &call.response) {
             (Step::declare { queue }, Response::declare(true)) => {
                 self.declared.insert(*queue);
             }
             (Step::put { queue }, Response::put(true)) => self.put(*queue, call.number),
-            (&Step::consume { worker, queue }, &Response::consume(is_accepted)) => {
-                self.drop_consumer(worker);
-                if is_accepted {
-                    self.consumers.insert(
-                        worker,
-                        Consumer {
-                            queue,
-                            held: Vec::new(),
-                            newest: None,
-                        },
-                    );
-                }
+            (&Step::consume { worker, queue }, Response::consume(true)) => {
+                self.consumers.insert(worker, Consumer { queue, newest: None });
             }
-            (Step::drop_consumer { worker }, _) => self.drop_consumer(*worker),
             (Step::take { worker }, _) if call.has_timed_out => {
                 if let Some(message) = self.available_to(*worker) {
                     return Err(not_woken(&format!("w{worker}"), &message.payload));
@@ -85,12 +59,8 @@ impl Model for Rabbit {
                     self.deliver(*worker, payload)?;
                 }
             }
-            (Step::take_meanwhile { worker, queue, .. }, Response::take_meanwhile(payload))
-            | (Step::take_cancelled { worker, queue, .. }, Response::take_cancelled(payload)) => {
+            (Step::take_meanwhile { worker, queue, .. }, Response::take_meanwhile(payload)) => {
                 self.put_and_deliver(*queue, call.number, *worker, payload.as_deref())?;
-            }
-            (Step::ack { worker, number }, Response::ack(Accepted(Some(is_accepted)))) => {
-                self.acknowledge(*worker, *number, *is_accepted);
             }
             _ => {}
         }
@@ -100,10 +70,7 @@ impl Model for Rabbit {
     fn undelivered(&self) -> Option<String> {
         let lost = self.consumers.keys().find_map(|worker| self.available_to(*worker))?;
         let queue = name('q', lost.queue);
-        Some(format!(
-            "{} of queue `{queue}`, which no holder has acknowledged",
-            lost.payload
-        ))
+        Some(format!("{} of queue `{queue}`", lost.payload))
     }
 }
 
@@ -119,9 +86,8 @@ impl Rabbit {
         self.messages.push(Queued {
             payload: format!("m{number}"),
             queue,
-            state: State::Ready,
+            receiver: None,
             is_owed: self.declared.contains(&queue),
-            is_ordered: true,
         });
     }
 
@@ -145,44 +111,9 @@ impl Rabbit {
         }
     }
 
-    /// Removes `worker`, and makes the messages that it holds available again.
-    fn drop_consumer(&mut self, worker: Slot) {
-        let Some(consumer) = self.consumers.remove(&worker) else {
-            return;
-        };
-        for message in &mut self.messages {
-            if message.queue == consumer.queue {
-                message.is_ordered = false;
-            }
-            if message.state == State::HeldBy(worker) {
-                message.state = State::Ready;
-            }
-        }
-    }
-
-    /// Records an acknowledgement of a message that `worker` holds. As in the driver, `number`
-    /// wraps around the held messages. After a refusal, the message may come back or not.
-    fn acknowledge(&mut self, worker: Slot, number: u8, is_accepted: bool) {
-        let Some(consumer) = self.consumers.get_mut(&worker) else {
-            return;
-        };
-        if consumer.held.is_empty() {
-            return;
-        }
-
-        let index = consumer.held.remove(usize::from(number) % consumer.held.len());
-        let message = &mut self.messages[index];
-        message.is_owed = false;
-        if is_accepted {
-            message.state = State::Acknowledged;
-        }
-    }
-
-    /// Records that `worker` received `payload`. Fails if the message is foreign, held,
-    /// acknowledged or out of order.
+    /// Records that `worker` received `payload`. Fails if the message is foreign, repeated
+    /// or out of order.
     fn deliver(&mut self, worker: Slot, payload: &str) -> Result<(), Mismatch> {
-        const AVAILABLE: &str = "a message that is neither held nor acknowledged";
-
         let Some(consumer) = self.consumers.get_mut(&worker) else {
             return Ok(());
         };
@@ -192,22 +123,19 @@ impl Rabbit {
             return Err(Mismatch::new(expected, payload));
         };
 
-        match self.messages[index].state {
-            State::HeldBy(holder) => return Err(Mismatch::new(AVAILABLE, format!("{payload}, which w{holder} holds"))),
-            State::Acknowledged => return Err(Mismatch::new(AVAILABLE, format!("{payload}, which was acknowledged"))),
-            State::Ready => {}
+        if let Some(receiver) = self.messages[index].receiver {
+            let actual = format!("{payload}, which w{receiver} has received");
+            return Err(Mismatch::new("a message that no consumer has received", actual));
         }
 
         if let Some(newest) = consumer.newest
             && newest > index
-            && self.messages[index].is_ordered
         {
             let actual = format!("{payload} after {}", self.messages[newest].payload);
             return Err(Mismatch::new("messages in the order of their publication", actual));
         }
 
-        self.messages[index].state = State::HeldBy(worker);
-        consumer.held.push(index);
+        self.messages[index].receiver = Some(worker);
         consumer.newest = consumer.newest.max(Some(index));
         Ok(())
     }

@@ -1,7 +1,6 @@
-//! The model of Redis Streams: readers skip and repeat no entry, and a delivered entry can be
-//! claimed until it is acknowledged.
+//! The model of Redis Streams: readers skip and repeat no entry.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use ex18_protocol::{Accepted, Response, Slot, Step, StreamId, name};
 
@@ -13,10 +12,6 @@ struct Group {
     /// The index in the stream of the next entry to deliver.
     next: usize,
     has_read: bool,
-    /// The numbers of the pending entries.
-    pending: BTreeSet<u32>,
-    /// The entries whose acknowledgement returned an error. They may be pending or not.
-    doubtful: BTreeSet<u32>,
 }
 
 /// The streams and their groups.
@@ -53,14 +48,7 @@ impl Model for Redis {
                     ..Group::default()
                 });
             }
-            (
-                &Step::group_read { stream, group, .. }
-                | &Step::group_read_all { stream, group }
-                | &Step::group_ack { stream, group, .. }
-                | &Step::group_claim { stream, group, .. }
-                | &Step::group_claim_all { stream, group },
-                _,
-            ) => {
+            (&Step::group_read { stream, group, .. } | &Step::group_read_all { stream, group }, _) => {
                 if let Some(log) = self.streams.get(&stream)
                     && let Some(group) = self.groups.get_mut(&(stream, group))
                 {
@@ -114,27 +102,14 @@ impl Redis {
 impl Group {
     /// Applies a call on this group. `log` has the entry numbers of the group's stream.
     fn apply(&mut self, call: &Call, log: &[u32]) -> Result<(), Mismatch> {
-        match (&call.step, &call.response) {
-            (_, Response::group_read(Some(entries))) => self.deliver(log, entries)?,
-            (_, Response::group_read_all(entries)) => {
+        match &call.response {
+            Response::group_read(Some(entries)) => self.deliver(log, entries)?,
+            Response::group_read_all(entries) => {
                 let unread = &log[self.next..];
                 self.deliver(log, entries)?;
                 if self.next < log.len() {
                     return Err(wrong_entries(unread, entries));
                 }
-            }
-            (Step::group_ack { entries, .. }, Response::group_ack(count)) => {
-                for entry in entries.iter().copied().map(u32::from) {
-                    let was_pending = self.pending.remove(&entry);
-                    if was_pending && count.is_none() {
-                        self.doubtful.insert(entry);
-                    }
-                }
-            }
-            (_, Response::group_claim(Some(claimed))) => self.check_only_pending(claimed)?,
-            (_, Response::group_claim_all(claimed)) => {
-                self.check_only_pending(claimed)?;
-                self.check_all_pending(claimed)?;
             }
             _ => {}
         }
@@ -159,36 +134,7 @@ impl Group {
 
         self.next = start + entries.len();
         self.has_read = true;
-        self.pending.extend(entries);
         Ok(())
-    }
-
-    /// Checks that each of the `claimed` entries is, or may be, pending.
-    fn check_only_pending(&self, claimed: &[u32]) -> Result<(), Mismatch> {
-        for entry in claimed {
-            if !self.pending.contains(entry) && !self.doubtful.contains(entry) {
-                return Err(self.wrong_claim("only pending entries", claimed));
-            }
-        }
-        Ok(())
-    }
-
-    /// Checks that every pending entry is among the `claimed` entries.
-    fn check_all_pending(&self, claimed: &[u32]) -> Result<(), Mismatch> {
-        let distinct_claimed: BTreeSet<u32> = claimed.iter().copied().collect();
-        if !self.pending.is_subset(&distinct_claimed) {
-            return Err(self.wrong_claim("all pending entries", claimed));
-        }
-        Ok(())
-    }
-
-    /// Returns the mismatch between the pending entries and the `claimed` entries.
-    fn wrong_claim(&self, expected: &str, claimed: &[u32]) -> Mismatch {
-        let pending = Vec::from_iter(&self.pending);
-        Mismatch::new(
-            format!("{expected}, which are {pending:?}"),
-            format!("the entries {claimed:?}"),
-        )
     }
 }
 

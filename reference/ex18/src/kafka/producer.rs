@@ -8,7 +8,8 @@ use crate::{KafkaError, Message};
 #[derive(Debug)]
 pub struct FutureProducer {
     config: KafkaConfig,
-    pub(crate) topics: Topics,
+    /// The handle that consumers read through.
+    pub topics: Topics,
 }
 
 impl FutureProducer {
@@ -16,11 +17,6 @@ impl FutureProducer {
     pub fn new(config: KafkaConfig) -> Self {
         let topics = Topics::default();
         Self { config, topics }
-    }
-
-    /// Returns a handle to this producer's topics, to pass to consumers.
-    pub fn topics(&self) -> Topics {
-        self.topics.clone()
     }
 
     /// Creates a topic. Fails if it already exists or `partitions` is 0.

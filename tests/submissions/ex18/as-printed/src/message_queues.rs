@@ -103,11 +103,6 @@ impl FutureProducer {
         FutureProducer { topics: Topics::default() }
     }
 
-    /// What was sent.
-    pub fn topics(&self) -> Topics {
-        Arc::clone(&self.topics)
-    }
-
     /// Sends to the only partition there is.
     pub async fn send(&self, topic: &str, key: Option<&str>, payload: &[u8]) -> Result<(i32, i64), KafkaError> {
         let mut message = Message::new(topic, payload.to_vec());

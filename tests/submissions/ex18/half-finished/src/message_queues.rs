@@ -97,11 +97,6 @@ impl FutureProducer {
         Self { topics: Topics::default() }
     }
 
-    /// The logs.
-    pub fn topics(&self) -> Topics {
-        self.topics.clone()
-    }
-
     /// Sends.
     pub async fn send(&self, topic: &str, key: Option<&str>, payload: &[u8]) -> Result<(i32, i64), KafkaError> {
         let mut topics = self.topics.0.lock().unwrap();

@@ -61,11 +61,6 @@ impl FutureProducer {
         Self { topics: Topics::default() }
     }
 
-    /// The logs.
-    pub fn topics(&self) -> Topics {
-        self.topics.clone()
-    }
-
     /// A new topic.
     pub async fn create_topic(&self, topic: &str, partitions: u32) -> Result<(), KafkaError> {
         let mut logs = self.topics.0.lock().unwrap();
