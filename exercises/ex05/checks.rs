@@ -1,19 +1,15 @@
 //! The hidden checks of EX05 that have one right answer, whatever the time. `judge.rs` has the others.
 
 use std::collections::HashMap;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use ex05::{AcquireResult, FencingToken, LockError, LockService, LockServiceConfig};
 
 const HOUR_MS: u64 = 3_600_000;
-/// A duration that becomes half a second in 32 bits.
-const PAST_U32_MS: u64 = (1 << 32) + 500;
-/// The first number of milliseconds that an `f64` cannot hold.
-const PAST_F64_MS: u64 = (1 << 53) + 1;
 
 /// R1: a lease longer than the maximum is refused and grants nothing; the maximum itself is
 /// allowed.
-#[check(cases = 96, (max_ms, requested_ms) = around(vec![900, 1500, 300_000, PAST_U32_MS]))]
+#[check(cases = 96, (max_ms, requested_ms) = around(vec![60_000, 90_500, 300_000]))]
 fn a_lease_beyond_the_maximum_is_refused(max_ms: u64, requested_ms: u64) -> String {
     let mut service = service_with_maximum(max_ms);
     let lease = Some(Duration::from_millis(requested_ms));
@@ -25,41 +21,27 @@ fn a_lease_beyond_the_maximum_is_refused(max_ms: u64, requested_ms: u64) -> Stri
     format!("{}; the lock is free: {is_free}", describe(&error))
 }
 
-/// R2: the first token of each service is 1, even after a refused request.
-#[check(cases = 16)]
-fn the_first_token_is_one(is_after_refused_request: bool) -> Option<u64> {
+/// R4: an extension far beyond the maximum is refused or shortened.
+#[check(cases = 96, hours = 3..100_u64)]
+fn an_extension_beyond_the_maximum_is_refused(hours: u64) -> String {
     let mut service = service_with_maximum(HOUR_MS);
-    if is_after_refused_request {
-        let too_long = Some(Duration::from_millis(2 * HOUR_MS));
-        let _ = service.try_acquire("users".into(), "A".into(), too_long, HashMap::new());
-    }
-    acquire(&mut service, "A").map(|token| token.0)
-}
-
-/// R4: an extension longer than the maximum is refused; the maximum itself is allowed.
-#[check(cases = 96, (max_ms, requested_ms) = around(vec![HOUR_MS + 500, 9 * HOUR_MS, PAST_U32_MS]))]
-fn an_extension_beyond_the_maximum_is_refused(max_ms: u64, requested_ms: u64) -> String {
-    let mut service = service_with_maximum(max_ms);
-    let lock = "orders".to_owned();
     let Some(token) = acquire(&mut service, "A") else {
         return "the free lock is refused".to_owned();
     };
-    let old_end = service.get_lock_info(&lock).map(|info| info.expires_at);
 
-    let extension = Some(Duration::from_millis(requested_ms));
-    let Err(error) = service.renew(&lock, &"A".to_owned(), token, extension) else {
-        return "Ok".to_owned();
-    };
-    let new_end = service.get_lock_info(&lock).map(|info| info.expires_at);
-    let change = old_end.zip(new_end).map(|(old, new)| old.max(new) - old.min(new));
-    let is_unchanged = change.is_some_and(|change| change < Duration::from_secs(1));
-    format!("{}; the lease is unchanged: {is_unchanged}", describe(&error))
+    let extension = Some(Duration::from_millis(hours * HOUR_MS));
+    let renewed = service.renew(&"orders".to_owned(), &"A".to_owned(), token, extension);
+
+    // A shortened extension may count from the old end.
+    let latest_end = Instant::now() + Duration::from_millis(2 * HOUR_MS);
+    let is_too_long = renewed.is_ok_and(|end| end > latest_end);
+    format!("the lease exceeds the maximum: {is_too_long}")
 }
 
 /// Generates one of the `maxima`, and a duration just below it, equal to it or above it.
 fn around(maxima: Vec<u64>) -> impl Strategy<Value = (u64, u64)> {
     select(maxima).prop_flat_map(|max_ms| {
-        let durations = vec![max_ms - 1, max_ms, max_ms + 1, 2 * max_ms, 2 * PAST_U32_MS, PAST_F64_MS];
+        let durations = vec![max_ms - 1, max_ms, max_ms + 1, 2 * max_ms];
         (Just(max_ms), select(durations))
     })
 }

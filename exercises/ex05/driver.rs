@@ -1,15 +1,12 @@
 //! Executes protocol steps on the submission.
 
 mod cleanup;
-mod contention;
 mod guards;
 mod leases;
 mod queries;
 
 use ex05::{FencingToken, LockGuard, LockService, LockServiceConfig};
-use ex05_protocol::{
-    Answer, At, Contest, Epoch, Info, Locks, Refusal, Settings, Slot, Term, Timed, Token, WHOLE_MARGIN,
-};
+use ex05_protocol::{Answer, At, Epoch, Info, Locks, Refusal, Settings, Slot, Term, Timed, Token, WHOLE_MARGIN};
 use runner::collections::VecMap;
 use runner::{real_time, trace};
 use std::collections::BTreeMap;
@@ -95,10 +92,6 @@ impl Locks for Driver {
         leases::acquire(self, t, lock, client, Term::Hours(1), metadata)
     }
 
-    fn contend_for_many(&mut self, locks: u32) -> u32 {
-        leases::contend_for_many(self, locks)
-    }
-
     fn release(&mut self, lock: String, client: String, token: Token) -> Timed<Result<(), Refusal>> {
         leases::release(self, &lock, &client, token)
     }
@@ -115,10 +108,6 @@ impl Locks for Driver {
 
     fn info(&mut self, lock: String) -> Timed<Option<Info>> {
         queries::info(self, &lock)
-    }
-
-    fn metadata(&mut self, lock: String) -> Timed<Option<BTreeMap<String, String>>> {
-        queries::metadata(self, &lock)
     }
 
     fn list(&mut self) -> Timed<Vec<Info>> {
@@ -182,9 +171,5 @@ impl Locks for Driver {
     fn tick_while_valid(&mut self, lock: String, millis: u64) -> bool {
         trace::local("service", format_args!("tick for {millis} ms"));
         guards::tick_while_valid(self, &lock, Duration::from_millis(millis))
-    }
-
-    fn contest(&mut self, threads: u8, times: u8) -> Contest {
-        contention::contest(threads, times)
     }
 }

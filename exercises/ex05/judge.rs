@@ -10,7 +10,6 @@
 mod acquisition;
 mod auto_renewal;
 mod cleanup;
-mod concurrency;
 mod expiry;
 mod generators;
 mod guards;
@@ -29,10 +28,6 @@ use proptest::prelude::*;
 
 judge::main!(crate::driver::Driver);
 
-/// A duration that does not fit in 16 bits and is not a whole number of seconds.
-const PAST_U16_MS: u64 = 65_999;
-/// A duration that becomes a quarter of a second in 32 bits.
-const PAST_U32_MS: u64 = (1 << 32) + 250;
 /// A pause that every clock notices, despite the slack.
 const NOTICEABLE_MS: u8 = 6;
 
@@ -43,8 +38,6 @@ const SLEEPING_CASES: u32 = 4;
 
 /// More locks or calls than one byte can count.
 const PAST_U8: usize = 257;
-/// More locks or calls than a buffer of 1024 holds.
-const MANY: usize = 1025;
 
 /// Enforces `rules` on the `generated` scripts, and then on each group of `fixed` scripts.
 fn check(

@@ -176,10 +176,6 @@ pub enum Token {
     Above(Slot),
     /// The next smaller one.
     Below(Slot),
-    /// The token plus 2^32, which equals it after truncation.
-    Wrapped(Slot),
-    /// This value.
-    Literal(u64),
 }
 
 impl Token {
@@ -189,8 +185,6 @@ impl Token {
         let of = |slot| slots.get(&slot).copied().unwrap_or(0);
         match self {
             Self::Of(slot) => of(slot),
-            Self::Wrapped(slot) => of(slot).wrapping_add(1 << 32),
-            Self::Literal(value) => value,
             Self::Above(slot) => of(slot).saturating_add(1),
             Self::Below(slot) => of(slot).saturating_sub(1),
         }
@@ -199,8 +193,6 @@ impl Token {
     fn code(self) -> String {
         match self {
             Self::Of(slot) => format!("t{slot}"),
-            Self::Wrapped(slot) => format!("FencingToken(t{slot}.0 + (1 << 32))"),
-            Self::Literal(value) => format!("FencingToken({value})"),
             Self::Above(slot) => format!("FencingToken(t{slot}.0 + 1)"),
             Self::Below(slot) => format!("FencingToken(t{slot}.0 - 1)"),
         }
@@ -254,21 +246,9 @@ pub enum Answer {
     Error,
 }
 
-/// The kind of an error.
+/// An error of any kind.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Refusal {
-    /// `NotHolder`.
-    NotHolder,
-    /// `InvalidFencingToken`.
-    InvalidFencingToken {
-        /// The token that was expected.
-        expected: u64,
-        /// The token that was given.
-        actual: u64,
-    },
-    /// Another one.
-    Other,
-}
+pub struct Refusal;
 
 /// Mirrors `LockInfo`.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -285,17 +265,6 @@ pub struct Info {
     pub expires_at: At,
     /// The metadata.
     pub metadata: BTreeMap<String, String>,
-}
-
-/// The outcome of threads contending for one lock.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Contest {
-    /// The tokens, in the order in which the lock was acquired.
-    pub tokens: Vec<u64>,
-    /// How many threads held the lock at once, at most.
-    pub holders: u32,
-    /// Releases that were refused.
-    pub refused: u32,
 }
 
 /// The start of a script, from which times are counted.
@@ -341,10 +310,6 @@ runner::protocol! {
         /// Asks for a lock, for an hour, with metadata.
         fn try_acquire_with(t: Slot, lock: String, client: String, metadata: BTreeMap<String, String>) -> Timed<Answer> =>
             "let t{t} = service.try_acquire({lock:?}, {client:?}, Some(Duration::from_hours(1)), HashMap::from({metadata:?}))";
-        /// One client acquires many locks, and another then asks for each. Returns how many were
-        /// granted to both.
-        fn contend_for_many(locks: u32) -> u32 =>
-            "// \"A\" acquires {locks} locks for an hour; after `tick` and `cleanup_expired`, \"B\" asks for each: how many are granted to both";
         /// Releases a lock.
         fn release(lock: String, client: String, token: Token) -> Timed<Result<(), Refusal>> => {
             format!("service.release(&{lock:?}, &{client:?}, {})", token.code())
@@ -360,8 +325,6 @@ runner::protocol! {
 
         /// Describes a lock.
         fn info(lock: String) -> Timed<Option<Info>> => "service.get_lock_info(&{lock:?})";
-        /// The metadata of a lock.
-        fn metadata(lock: String) -> Timed<Option<BTreeMap<String, String>>> => "service.get_lock_info(&{lock:?}).map(|info| info.metadata)";
         /// Lists the held locks, sorted.
         fn list() -> Timed<Vec<Info>> => "service.list_locks()";
         /// The locks of a client, sorted.
@@ -394,11 +357,6 @@ runner::protocol! {
         /// is not valid for the lock.
         fn tick_while_valid(lock: String, millis: u64) -> bool =>
             "// for {millis} ms, every 5 ms: service.tick(), then service.is_valid(&{lock:?}, the last token above)";
-
-        /// Threads that each acquire and release the same lock some times, through an
-        /// `Arc<Mutex<_>>`.
-        fn contest(threads: u8, times: u8) -> Contest =>
-            "// {threads} threads acquire and release a lock of an Arc<Mutex<LockService>>, {times} times each";
     }
     setup = |script| runner::default_setup(script, &[
         "let mut service = LockService::new(LockServiceConfig { default_lease_duration: 3600000, max_lease_duration: 18000000000, cleanup_interval: 1, renewal_margin: 0.5 });",

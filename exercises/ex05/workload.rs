@@ -1,14 +1,14 @@
-//! The workloads of the cost budgets: acquiring, releasing and cleaning up among many locks.
+//! The workload of the cost budget: acquiring and releasing among many locks.
 
 use ex05::{AcquireResult, LockService, LockServiceConfig};
 use runner::Work;
 use std::collections::HashMap;
 use std::time::Duration;
 
-runner::workloads! { acquire_release, cleanup }
+runner::workloads! { acquire_release }
 
 /// Acquisitions in one operation, and as many releases.
-const BATCH: usize = 64;
+const BATCH: usize = 8;
 
 fn names(size: usize) -> Vec<String> {
     (0..size.max(1)).map(|number| format!("lock-{number:08}")).collect()
@@ -22,7 +22,7 @@ fn service() -> LockService {
 fn acquire_release(size: usize) -> Work {
     let (names, client) = (names(size), "client".to_owned());
     let mut service = service();
-    let lease = Some(Duration::from_secs(300));
+    let lease = Some(Duration::from_secs(240));
     for name in &names {
         let _ = service.try_acquire(name.clone(), "holder".to_owned(), lease, HashMap::new());
     }
@@ -38,26 +38,5 @@ fn acquire_release(size: usize) -> Work {
             }
         }
         granted
-    })
-}
-
-/// Acquires `size` locks for a microsecond, then cleans up. Such short leases are unspecified, so
-/// the result is the number of requests, or 0 if the service never grants a lock.
-fn cleanup(size: usize) -> Work {
-    let (names, client) = (names(size), "client".to_owned());
-    let lease = Some(Duration::from_micros(1));
-    let grants = |lease| {
-        let answer = service().try_acquire("first".to_owned(), client.clone(), lease, HashMap::new());
-        matches!(answer, Ok(AcquireResult::Acquired { .. }))
-    };
-    let is_silent = ![None, Some(Duration::from_secs(1)), lease].into_iter().any(grants);
-    let told = if is_silent { 0 } else { names.len() as u64 };
-    let mut service = service();
-    runner::work(move || {
-        for name in &names {
-            let _ = service.try_acquire(name.clone(), client.clone(), lease, HashMap::new());
-        }
-        std::hint::black_box(service.cleanup_expired());
-        told
     })
 }

@@ -1,18 +1,10 @@
 //! Acquiring, releasing and renewing.
 
 use super::{Driver, trace_call};
-use ex05::{AcquireResult, LockError, LockService};
+use ex05::{AcquireResult, LockError};
 use ex05_protocol::{Answer, At, Epoch, Refusal, Slot, Term, Timed, Token};
 use std::collections::BTreeMap;
 use std::collections::HashMap;
-
-fn to_refusal(error: LockError) -> Refusal {
-    match error {
-        LockError::NotHolder(_) => Refusal::NotHolder,
-        LockError::InvalidFencingToken { expected, actual } => Refusal::InvalidFencingToken { expected, actual },
-        _ => Refusal::Other,
-    }
-}
 
 fn to_answer(epoch: Epoch, result: Result<AcquireResult, LockError>) -> Answer {
     match result {
@@ -60,7 +52,7 @@ pub(super) fn release(driver: &mut Driver, lock: &String, client: &String, token
     let service = &mut driver.service;
     let answer = driver
         .epoch
-        .timed(|| service.release(lock, client, token).map_err(to_refusal));
+        .timed(|| service.release(lock, client, token).map_err(|_| Refusal));
 
     trace_call(client, "release", lock, &answer);
     answer
@@ -77,37 +69,10 @@ pub(super) fn renew(
     let service = &mut driver.service;
     let answer = driver.epoch.timed(|| {
         let renewed = service.renew(lock, client, token, term.duration());
-        renewed.map(|end| driver.epoch.at(end)).map_err(to_refusal)
+        renewed.map(|end| driver.epoch.at(end)).map_err(|_| Refusal)
     });
 
     driver.record_lease(lock, term);
     trace_call(client, "renew", lock, &answer);
     answer
-}
-
-pub(super) fn contend_for_many(driver: &mut Driver, locks: u32) -> u32 {
-    let service = &mut driver.service;
-
-    let mut held = Vec::new();
-    for number in 0..locks {
-        if is_granted(service, number, "A") {
-            held.push(number);
-        }
-    }
-
-    service.tick();
-    service.cleanup_expired();
-
-    let mut shared = 0;
-    for number in held {
-        shared += u32::from(is_granted(service, number, "B"));
-    }
-    shared
-}
-
-/// Requests the lock with this `number` for an hour.
-fn is_granted(service: &mut LockService, number: u32, client: &str) -> bool {
-    let lease = Term::Hours(1).duration();
-    let answer = service.try_acquire(format!("lock-{number}"), client.to_owned(), lease, HashMap::new());
-    matches!(answer, Ok(AcquireResult::Acquired { .. }))
 }

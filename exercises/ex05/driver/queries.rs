@@ -4,7 +4,6 @@ use super::Driver;
 use ex05::LockInfo;
 use ex05_protocol::{Epoch, Info, Timed};
 use runner::sorting::sort;
-use std::collections::BTreeMap;
 
 fn convert(epoch: Epoch, info: LockInfo) -> Info {
     Info {
@@ -26,11 +25,6 @@ fn all(epoch: Epoch, infos: Vec<LockInfo>) -> Vec<Info> {
 pub(super) fn info(driver: &Driver, lock: &String) -> Timed<Option<Info>> {
     let epoch = driver.epoch;
     epoch.timed(|| driver.service.get_lock_info(lock).map(|info| convert(epoch, info)))
-}
-
-pub(super) fn metadata(driver: &Driver, lock: &String) -> Timed<Option<BTreeMap<String, String>>> {
-    let found = |info: LockInfo| info.metadata.into_iter().collect();
-    driver.epoch.timed(|| driver.service.get_lock_info(lock).map(found))
 }
 
 pub(super) fn list(driver: &Driver) -> Timed<Vec<Info>> {

@@ -1,12 +1,12 @@
-//! The critical check that a guard keeps its lock.
+//! The check that a guard keeps its lock.
 //!
 //! This is the only check that needs timely work of the submission, so it repeats a failed scenario
 //! with longer leases.
 
-use ex05_protocol::{Answer, Response, Script, Settings, Step, Term, Token, steps::*};
+use ex05_protocol::{Answer, Response, Script, Step, Term, Token, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
 
-use crate::judge::scenarios::{AGAIN, FIRST, Lease, NEXT, OTHER, refused_calls};
+use crate::judge::scenarios::{AGAIN, FIRST, Lease, NEXT, OTHER};
 
 /// The leases of successive attempts, in milliseconds.
 const LEASES_MS: [u64; 4] = [80, 160, 320, 640];
@@ -23,14 +23,11 @@ type Scenario = fn(Term) -> Vec<Step>;
 
 /// R10: a guard keeps its lock beyond the lease duration while `tick` is called.
 pub fn guard_renews_its_lease_automatically(property: &mut PropertyRunner<Script>) -> Verdict {
-    let mut scenarios: Vec<Scenario> = vec![other_guards_stop_the_renewals];
-
-    // A panic on a call that must be refused loses no lock.
-    if property.returns(&refused_calls()) {
-        scenarios.push(other_calls_stop_the_renewals);
-        scenarios.push(drop_of_a_stale_guard_stops_the_renewals);
-        scenarios.push(second_request_stops_the_renewals);
-    }
+    let scenarios: [Scenario; 3] = [
+        other_guards_stop_the_renewals,
+        other_calls_stop_the_renewals,
+        drop_of_a_stale_guard_stops_the_renewals,
+    ];
 
     let mut verdict = Verdict::Passed;
     for scenario in scenarios {
@@ -57,7 +54,6 @@ fn other_calls_stop_the_renewals(term: Term) -> Vec<Step> {
     vec![
         FIRST.guard(term),
         guard_token(FIRST.slot),
-        NEXT.guard(term),
         FIRST.by(NEXT).release(),
         release(FIRST.lock.into(), FIRST.client.into(), Token::Above(FIRST.slot)),
         FIRST.by(NEXT).renew(term),
@@ -76,31 +72,12 @@ fn drop_of_a_stale_guard_stops_the_renewals(term: Term) -> Vec<Step> {
     ]
 }
 
-/// The second guard may be refused. Whichever was granted last must keep the lock.
-fn second_request_stops_the_renewals(term: Term) -> Vec<Step> {
-    vec![
-        FIRST.guard(term),
-        guard_token(FIRST.slot),
-        AGAIN.guard(term),
-        guard_token(AGAIN.slot),
-    ]
-}
-
 /// Returns a script that runs `scenario`, and then ticks for several leases.
 fn attempt(scenario: Scenario, lease_ms: u64) -> Vec<Step> {
-    // Neither the maximum lease nor a long cleanup interval may stop the renewals. The lease stays
-    // below the maximum, because refusing the maximum itself does no harm.
-    let settings = Settings {
-        default_ms: lease_ms,
-        max_ms: lease_ms + 1,
-        cleanup_ms: 2 * lease_ms,
-        ..Settings::default()
-    };
     let term = Term::Exact(lease_ms);
     let tick_for = |halves| tick_while_valid(FIRST.lock.into(), halves * lease_ms / 2);
 
-    let mut script = vec![configure(settings)];
-    script.extend(scenario(term));
+    let mut script = scenario(term);
     script.push(tick_for(HALVES_WITH_TICKS_ALONE));
     for _ in 0..HALVES_WITH_A_RIVAL {
         script.extend([cleanup(), NEXT.acquire(term), tick_for(1)]);

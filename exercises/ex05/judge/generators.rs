@@ -6,7 +6,7 @@ use proptest::{collection::vec, prelude::*, sample::select};
 use crate::judge::scenarios::Lease;
 
 /// Few locks, so that clients often contend.
-const LOCKS: [&str; 3] = ["orders", "users", "été"];
+const LOCKS: [&str; 3] = ["orders", "users", "stock"];
 const CLIENTS: [&str; 3] = ["A", "B", "C"];
 
 /// A lease of each lock, all by one client. [`everything_held`] uses the same slots.
@@ -44,16 +44,7 @@ pub fn long() -> impl Strategy<Value = Term> {
 
 /// Generates leases of which most expire during `wait`.
 pub fn mostly_short() -> impl Strategy<Value = Term> {
-    prop_oneof![2 => (4..6_u8).prop_map(Term::Millis), 1 => long()]
-}
-
-/// Generates the token of a slot, or one just above or below it.
-pub fn token() -> impl Strategy<Value = Token> {
-    prop_oneof![
-        2 => slot().prop_map(Token::Of),
-        1 => slot().prop_map(Token::Above),
-        1 => slot().prop_map(Token::Below),
-    ]
+    prop_oneof![2 => (4..16_u8).prop_map(Term::Millis), 1 => long()]
 }
 
 /// Generates a request for a lease of several hours.

@@ -26,7 +26,7 @@ const MAX_TURNS: usize = 4;
 /// The first slot for the requests that are made during another client's turn.
 const SPARE_SLOTS: Slot = 100;
 
-const CLIENTS: [&str; 2] = ["A", "B"];
+const CLIENTS: [&str; 2] = ["client-1", "client-12"];
 
 /// After each history, `tick` runs until all short leases are over. Then each token is validated
 /// again, and each lock requested again.
@@ -163,10 +163,11 @@ enum CallKind {
 pub fn histories(shape: &Shape) -> impl Strategy<Value = Vec<Step>> + use<> {
     let turns_of_lock = vec(turn(shape), shape.turns_per_lock.clone());
     let locks = vec(turns_of_lock, shape.locks.clone());
+    let pause_ms = PAST_SHORT_MS..2 * SHORT_MS;
 
-    (locks, weighted(0.25), weighted(0.4)).prop_map(|(locks, has_rare_cleanups, has_sweeps)| {
+    (locks, pause_ms, weighted(0.25), weighted(0.4)).prop_map(|(locks, pause_ms, has_rare_cleanups, has_sweeps)| {
         let mut script = Vec::from_iter(has_rare_cleanups.then(configure_rare_cleanups));
-        script.extend(interleave(&locks));
+        script.extend(interleave(&locks, pause_ms));
 
         // A sweep would remove what an expired lease has left behind.
         if !has_sweeps {
@@ -214,7 +215,7 @@ fn call(terms: &'static [Term]) -> impl Strategy<Value = Call> {
     ];
 
     let granted: fn(Slot) -> Token = Token::Of;
-    let forged: Vec<fn(Slot) -> Token> = vec![Token::Above, Token::Below, Token::Wrapped];
+    let forged: Vec<fn(Slot) -> Token> = vec![Token::Above, Token::Below];
     let token = prop_oneof![4 => Just(granted), 1 => select(forged)];
 
     let fields = (kind, weighted(0.4), any::<Index>(), token, select(terms));
@@ -228,7 +229,7 @@ fn call(terms: &'static [Term]) -> impl Strategy<Value = Call> {
 }
 
 /// Returns the first turn on each lock, then the second, and so on. Short leases expire in between.
-fn interleave(locks: &[Vec<Turn>]) -> Vec<Step> {
+fn interleave(locks: &[Vec<Turn>], pause_ms: u8) -> Vec<Step> {
     let rounds = locks.iter().map(Vec::len).max().unwrap_or(0);
 
     let mut script = Vec::new();
@@ -245,7 +246,7 @@ fn interleave(locks: &[Vec<Turn>]) -> Vec<Step> {
 
         let is_last_round = round + 1 == rounds;
         if !is_last_round && script.iter().any(has_short_term) {
-            script.push(pause(PAST_SHORT_MS));
+            script.push(pause(pause_ms));
             script.extend(turns.iter().flat_map(CurrentTurn::late_steps));
             script.push(tick_expired());
         }

@@ -113,7 +113,6 @@ impl Model<'_> {
                 self.check_validity(lock, token.number(&self.slots), answer);
             }
             (Step::info { lock }, Response::info(answer)) => self.check_info(lock, answer),
-            (Step::metadata { lock }, Response::metadata(answer)) => self.check_metadata(lock, answer),
             (Step::list {}, Response::list(answer)) => self.check_list(None, answer),
             (Step::list_client { client }, Response::list_client(answer)) => self.check_list(Some(client), answer),
             (Step::cleanup {}, Response::cleanup(answer)) => self.clean_up(answer),
@@ -156,8 +155,22 @@ impl Model<'_> {
         match self.lease_of_token(lock, token) {
             Some(index) => self.leases[index].why_token_is_stale(token, now),
             None if self.was_granted(lock, token) => Some("the lock has been granted again since"),
-            None => Some("this token was never granted for this lock"),
+            None => self.why_foreign_token_is_stale(lock, token, now),
         }
+    }
+
+    /// Like [`Self::why_stale`], for a token that `lock` has never had. The message of
+    /// `InvalidFencingToken` says "expected >=", so a running lease may accept a greater token.
+    fn why_foreign_token_is_stale(&self, lock: &str, token: u64, now: At) -> Option<&'static str> {
+        let Some(index) = self.last_lease(lock) else {
+            return Some("the lock was never granted");
+        };
+
+        let lease = &self.leases[index];
+        if lease.tokens.first().is_some_and(|first| token < *first) {
+            return Some("this token is older than the last lease");
+        }
+        lease.why_over(now)
     }
 
     fn request<'s>(&self, lock: &'s str, client: &'s str, term: Term, window: Window) -> Request<'s> {

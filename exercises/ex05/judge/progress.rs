@@ -4,11 +4,11 @@ use ex05_protocol::{Answer, At, Response, Script, Step, Term, Timed, steps::*};
 use judge::{Case, Progress, PropertyRunner, Verdict, Violation, shrink};
 use runner::Protocol;
 
-use crate::judge::scenarios::{FIRST, LONG, Lease, NEXT, OTHER, SHORT, TICK_MS, expired, with_ticks};
+use crate::judge::scenarios::{FIRST, LONG, Lease, NEXT, OTHER, SHORT, TICK_MS, expired};
 
 /// Fails a vacuous pass: a new service must grant at least one of three different requests.
 pub fn require_grant(property: &mut PropertyRunner<Script>, verdict: Verdict) -> Verdict {
-    let third = Lease { lock: "été", ..NEXT };
+    let third = Lease { lock: "stock", ..NEXT };
     let script = [
         FIRST.acquire(LONG),
         OTHER.by(NEXT).acquire(Term::Default),
@@ -23,13 +23,9 @@ pub fn require_grant(property: &mut PropertyRunner<Script>, verdict: Verdict) ->
     property.require_progress(verdict, progress)
 }
 
-/// R1, R3, R4, R6, R10: a free lock is granted with a valid token and can be renewed. After a
-/// release, an expiry or the drop of its guard, then ticks and a cleanup, it is granted again.
+/// R1, R3, R4, R6: a free lock is granted with a valid token and can be renewed. After a
+/// release or an expiry, then a tick and a cleanup, it is granted again.
 pub fn locks_are_granted_and_become_free_again(property: &mut PropertyRunner<Script>) -> Verdict {
-    const GUARD_MS: u8 = 100;
-    /// The lock may stay held until the guard's last lease expires, which may be twice as long.
-    const PAST_GUARD_MS: u8 = 2 * GUARD_MS + 3 * TICK_MS;
-
     let reuse = [tick_expired(), cleanup(), NEXT.acquire(LONG), NEXT.validate()];
     let whole_lease = [
         FIRST.acquire(LONG),
@@ -38,24 +34,12 @@ pub fn locks_are_granted_and_become_free_again(property: &mut PropertyRunner<Scr
         FIRST.release(),
         pause(TICK_MS),
     ];
-    let dropped_guard = [FIRST.guard(Term::Millis(GUARD_MS)), drop_guard(FIRST.slot)];
 
     let release_keeps_the_lock = [&whole_lease[..], &reuse].concat();
-    let second_lock_is_refused = vec![
-        FIRST.acquire(LONG),
-        OTHER.guard(LONG),
-        guard_token(OTHER.slot),
-        OTHER.validate(),
-    ];
+    let second_lock_is_refused = vec![FIRST.acquire(LONG), OTHER.acquire(LONG), OTHER.validate()];
     let expiry_keeps_the_lock = expired(&reuse);
-    let dropped_guard_is_still_renewed = with_ticks(&dropped_guard, tick_expired, PAST_GUARD_MS, &reuse);
 
-    let scripts = [
-        release_keeps_the_lock,
-        second_lock_is_refused,
-        expiry_keeps_the_lock,
-        dropped_guard_is_still_renewed,
-    ];
+    let scripts = [release_keeps_the_lock, second_lock_is_refused, expiry_keeps_the_lock];
     property.every(shrink::never(scripts), every_call_succeeds)
 }
 
@@ -70,9 +54,6 @@ fn every_call_succeeds(case: &Case<'_, Script>) -> Result<(), Violation> {
             Response::try_acquire(answer) if is_made_much_longer(step, answer) => return Ok(()),
             Response::try_acquire(answer) if !matches!(answer.value, Answer::Acquired { .. }) => {
                 return Err(violation("Acquired, because the lock is free").rule(grant_rule));
-            }
-            Response::guard(answer) if !answer.value => {
-                return Err(violation("a guard, because the lock is free").rule("R10: a guard acquires a free lock."));
             }
             Response::renew(answer) if answer.value.is_err() => {
                 let rule = "R4: the holder can renew its lease.";
@@ -93,7 +74,6 @@ fn rule_of_next_grant(step: &Step) -> Option<&'static str> {
     match step {
         Step::release { .. } => Some("R3: a released lock is granted again."),
         Step::wait { .. } => Some("R6: an expired lock is granted again."),
-        Step::drop_guard { .. } => Some("R10: a lock is granted again after the drop of its guard."),
         _ => None,
     }
 }

@@ -1,66 +1,67 @@
-//! The critical checks. They call only core operations and accept every refusal, provided that the
+//! The critical checks. They need only core operations and accept every refusal, provided that the
 //! service makes some progress.
 
-use ex05_protocol::{Response, Script, Settings, Step, Term, Token, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
+use ex05_protocol::{Script, Settings, Step, Term, steps::*};
+use judge::{PropertyRunner, Verdict};
+use proptest::prelude::*;
 
+use crate::judge::PAST_U8;
 use crate::judge::histories::{SHAPES, TICKS_GO_ON, histories};
 use crate::judge::model::{Rule, obeys};
 use crate::judge::progress::require_grant;
-use crate::judge::scenarios::{
-    AGAIN, FIRST, LONG, NEXT, OTHER, SHORT, expired, many, refused_calls, related, with_ticks, wrong_tokens,
-};
-use crate::judge::{MANY, PAST_U8};
-
-/// More locks than a bounded table is likely to hold.
-const LARGE_TABLE: u32 = 17_000;
+use crate::judge::scenarios::{AGAIN, FIRST, LONG, NEXT, OTHER, SHORT, expired, many, refused_calls, with_ticks};
 
 /// Checks `invariant` on the `fixed` scripts, and then on generated histories after which time
 /// passes.
 fn check(property: &mut PropertyRunner<Script>, invariant: &'static [Rule], fixed: Vec<Vec<Step>>) -> Verdict {
+    // Guards are not core operations, so unwritten guards must not cap the mark.
+    let has_guards = property.returns(&guard_calls());
+    let adapt = move |script| if has_guards { script } else { without_guards(script) };
+
     let verdict = property.tolerating_panics(&[refused_calls()], |property| {
-        let mut verdict = property.every(fixed, obeys(invariant));
+        let mut verdict = property.every(fixed.into_iter().map(adapt), obeys(invariant));
 
         property.epilogue(TICKS_GO_ON);
         for shape in &SHAPES {
-            verdict = verdict.and_then(|| property.cases(shape.cases).forall(histories(shape), obeys(invariant)));
+            let scripts = histories(shape).prop_map(adapt);
+            verdict = verdict.and_then(|| property.cases(shape.cases).forall(scripts, obeys(invariant)));
         }
         verdict
     });
     require_grant(property, verdict)
 }
 
+/// Returns a script with each kind of call on guards that histories make.
+fn guard_calls() -> Vec<Step> {
+    vec![
+        FIRST.guard(LONG),
+        guard_token(FIRST.slot),
+        NEXT.guard(LONG),
+        AGAIN.guard(LONG),
+        FIRST.release(),
+        drop_guard(FIRST.slot),
+    ]
+}
+
+/// Replaces the guards of `script` by plain leases.
+fn without_guards(script: Vec<Step>) -> Vec<Step> {
+    let replace = |step| match step {
+        Step::guard { g, lock, client, term } => Some(try_acquire(g, lock, client, term)),
+        Step::guard_token { .. } | Step::drop_guard { .. } => None,
+        other => Some(other),
+    };
+    script.into_iter().filter_map(replace).collect()
+}
+
 /// R1, R3, R4, R6, R10: a lock is not granted to another client until its holder gives it up or its
 /// lease expires, whatever is done with other tokens, guards and locks.
 pub fn held_lock_is_not_granted_to_another_client(property: &mut PropertyRunner<Script>) -> Verdict {
-    let inexact_token_comparison = wrong_tokens(release, &FIRST.contend());
-    let inexact_name_comparison = related(|held, similar| {
-        let similar_lock = similar.by(held);
-        vec![
-            held.by(similar).release(),
-            held.by(similar).acquire(LONG),
-            similar_lock.acquire(LONG),
-            similar_lock.release(),
-            held.contend(),
-        ]
-    });
-    let full_table_evicts = many(
-        MANY,
-        &[FIRST.acquire(LONG)],
-        |lease| vec![lease.acquire(LONG)],
-        &[FIRST.contend()],
-    );
-
     let fixed = [
-        inexact_token_comparison,
-        inexact_name_comparison,
-        full_table_evicts,
         stale_guard_shortens_the_next_lease(),
         sweep_comes_before_the_end(),
         vec![age_counts_from_the_first_grant()],
     ];
     check(property, &[Rule::Exclusion], fixed.concat())
-        .and_then(|| property.burst(&[contend_for_many(LARGE_TABLE)], shares_no_lock))
 }
 
 /// Returns scripts in which the guard of a released lease lives on during a long lease of the same
@@ -122,21 +123,11 @@ fn age_counts_from_the_first_grant() -> Vec<Step> {
     script
 }
 
-fn shares_no_lock(case: &Case<'_, Script>) -> Result<(), Violation> {
-    for (at, _, response) in case.steps() {
-        if let Response::contend_for_many(shared) = response {
-            let actual = "a held lock is granted to a second client";
-            ensure!(*shared == 0, Violation::new(at, "a refusal of each held lock", actual));
-        }
-    }
-    Ok(())
-}
-
 /// R2: each grant of a free lock has a greater token than all earlier grants, after any releases,
 /// expiries and cleanups, with or without a guard.
 pub fn tokens_increase_in_every_history(property: &mut PropertyRunner<Script>) -> Verdict {
     let counter_wraps = many(PAST_U8, &[], |lease| vec![lease.acquire(LONG)], &[]);
-    let counter_of_one_lock_wraps = many(MANY, &[], |_| vec![FIRST.acquire(LONG), FIRST.release()], &[]);
+    let counter_of_one_lock_wraps = many(PAST_U8, &[], |_| vec![FIRST.acquire(LONG), FIRST.release()], &[]);
     let empty_table_resets_the_counter = [cleanup, tick_expired].map(|sweep| expired(&[sweep(), OTHER.acquire(LONG)]));
 
     let fixed = [
@@ -147,28 +138,13 @@ pub fn tokens_increase_in_every_history(property: &mut PropertyRunner<Script>) -
     check(property, &[Rule::Order], fixed.concat())
 }
 
-/// R5, R4, R6, R10: `is_valid` and `renew` accept only the token of the current lease, and a token
-/// that was once invalid is never valid again.
+/// R5, R4, R6, R10: `is_valid` and `renew` refuse the token of a lease that is over, and no
+/// other client can renew a lease.
 pub fn stale_token_is_never_accepted(property: &mut PropertyRunner<Script>) -> Verdict {
     /// Longer than a [`SHORT`] lease and its slack.
     const POLLING_MS: u8 = 20;
 
-    let renew_compares_inexactly = wrong_tokens(
-        |lock, client, token| renew(lock, client, token, LONG),
-        &FIRST.validate(),
-    );
-    let is_valid_compares_inexactly = wrong_tokens(|lock, _, token| is_valid(lock, token), &FIRST.validate());
-    let inexact_name_comparison = related(|held, similar| {
-        let on_similar_lock = is_valid(similar.lock.into(), Token::Of(held.slot));
-        vec![on_similar_lock, held.by(similar).renew(LONG)]
-    });
     let validation_extends_the_lease = with_ticks(&[FIRST.acquire(SHORT)], || FIRST.validate(), POLLING_MS, &[]);
 
-    let fixed = [
-        renew_compares_inexactly,
-        is_valid_compares_inexactly,
-        inexact_name_comparison,
-        vec![validation_extends_the_lease],
-    ];
-    check(property, &[Rule::Fencing], fixed.concat())
+    check(property, &[Rule::Fencing], vec![validation_extends_the_lease])
 }

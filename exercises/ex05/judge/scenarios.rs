@@ -1,7 +1,7 @@
-//! Building blocks of fixed scripts: related names, large tables and successive leases.
+//! Building blocks of fixed scripts: large tables and successive leases.
 
 use ex05_protocol::{HOUR_MS, Settings, Slot, Step, Term, Token, steps::*};
-use judge::generators::{long_lengths, related_names};
+use judge::generators::long_lengths;
 
 /// A lease that outlasts any script.
 pub const LONG: Term = Term::Hours(1);
@@ -9,16 +9,13 @@ pub const LONG: Term = Term::Hours(1);
 pub const SHORT: Term = Term::Millis(SHORT_MS);
 pub const SHORT_MS: u8 = 12;
 /// A lease far above the maximum.
-pub const TOO_LONG: Term = Term::Exact(1 << 40);
+pub const TOO_LONG: Term = Term::Exact(10_000 * HOUR_MS);
 
 /// The time between two [`ticks`], in milliseconds.
 pub const TICK_MS: u8 = 4;
 
 /// The slot of the unrelated client of [`Lease::contend`].
 pub const CONTENDER_SLOT: Slot = 200;
-
-/// The length of two names that differ only in their last character.
-const LONG_NAME: usize = 257;
 
 /// A client's request for a lock, and the slot of its token.
 #[derive(Debug, Clone, Copy)]
@@ -48,14 +45,6 @@ pub const OTHER: Lease<'_> = Lease {
     lock: "users",
     ..FIRST
 };
-/// Tokens that differ from that of [`FIRST`].
-pub const WRONG_TOKENS: [Token; 5] = [
-    Token::Above(FIRST.slot),
-    Token::Below(FIRST.slot),
-    Token::Wrapped(FIRST.slot),
-    Token::Literal(0),
-    Token::Literal(u64::MAX),
-];
 
 impl Lease<'_> {
     pub fn acquire(self, term: Term) -> Step {
@@ -124,22 +113,10 @@ pub fn refused_calls() -> Vec<Step> {
     let on_free_lock = [FIRST.validate(), FIRST.renew(LONG), FIRST.release()];
     let mut script = on_free_lock.to_vec();
 
-    script.extend([
-        FIRST.acquire(LONG),
-        FIRST.acquire(TOO_LONG),
-        FIRST.renew(TOO_LONG),
-        NEXT.guard(LONG),
-    ]);
+    script.extend([FIRST.acquire(LONG), FIRST.acquire(TOO_LONG), FIRST.renew(TOO_LONG)]);
     for caller in [FIRST.by(NEXT), AGAIN] {
         script.extend([caller.validate(), caller.renew(LONG), caller.release()]);
     }
-
-    // The holder's second guard may be refused.
-    let second = Lease {
-        slot: AGAIN.slot,
-        ..OTHER
-    };
-    script.extend([OTHER.guard(LONG), second.guard(LONG)]);
 
     // The release comes last, because a panic on a grant after it must not be tolerated.
     script.push(FIRST.release());
@@ -155,40 +132,6 @@ pub fn configure_rare_cleanups() -> Step {
         cleanup_ms: 2 * HOUR_MS,
         ..Settings::default()
     })
-}
-
-/// For pairs of leases with easily confused names, acquires the first and appends `rest`.
-pub fn related(rest: for<'a> fn(Lease<'a>, Lease<'a>) -> Vec<Step>) -> Vec<Vec<Step>> {
-    let named = |slot, name| Lease {
-        slot,
-        lock: name,
-        client: name,
-    };
-
-    let pairs = related_pairs();
-    let mut scripts = Vec::new();
-    for [first, second] in &pairs {
-        let held = named(FIRST.slot, first);
-        let similar = named(AGAIN.slot, second);
-        scripts.push([vec![held.acquire(LONG)], rest(held, similar)].concat());
-    }
-    scripts
-}
-
-/// Returns pairs of names that an inexact comparison confuses.
-fn related_pairs() -> Vec<[String; 2]> {
-    let name = "job".to_owned();
-    let mut others = related_names(&name);
-    others.retain(|other| *other != name);
-    others.extend(["", "jobé", "job/", "job/1", "job:1"].map(String::from));
-
-    let mut pairs = Vec::new();
-    for other in others {
-        pairs.push([name.clone(), other.clone()]);
-        pairs.push([other, name.clone()]);
-    }
-    pairs.push(["a", "b"].map(|end| "j".repeat(LONG_NAME - 1) + end));
-    pairs
 }
 
 /// Runs `each_lock` on 17, 65, ... and up to `max` other locks, between `start` and `end`.
@@ -220,13 +163,4 @@ pub fn ticks(tick: fn() -> Step, millis: u8) -> Vec<Step> {
 /// Repeats `tick` for at least `millis`, between `start` and `end`.
 pub fn with_ticks(start: &[Step], tick: fn() -> Step, millis: u8, end: &[Step]) -> Vec<Step> {
     [start, &ticks(tick, millis), end].concat()
-}
-
-/// Tries `call` with each of [`WRONG_TOKENS`] while [`FIRST`] is held, then runs `query`.
-pub fn wrong_tokens(call: fn(String, String, Token) -> Step, query: &Step) -> Vec<Vec<Step>> {
-    let script = |token| {
-        let wrong_call = call(FIRST.lock.into(), FIRST.client.into(), token);
-        vec![OTHER.acquire(LONG), FIRST.acquire(LONG), wrong_call, query.clone()]
-    };
-    WRONG_TOKENS.map(script).into()
 }

@@ -2,39 +2,21 @@
 //!
 //! Each expiry must be reported once, unless another call may have removed the lock first.
 
-use std::collections::BTreeSet;
-
 use ex05_protocol::{At, Timed, WHOLE_MARGIN, Window};
 
 use super::lease::{Ending, Lease, Phase};
 use super::{Model, Rule};
 
-/// The rules for the expiries that one method reports.
-#[derive(Clone, Copy)]
-struct ExpiryRules {
-    each_once: Rule,
-    no_other: Rule,
-}
-
-const CLEANUP: ExpiryRules = ExpiryRules {
-    each_once: Rule::Cleanup,
-    no_other: Rule::CleanupOther,
-};
-const TICK: ExpiryRules = ExpiryRules {
-    each_once: Rule::Expiry,
-    no_other: Rule::ExpiryOther,
-};
-
 impl Model<'_> {
     /// Checks and records a call of `cleanup_expired`.
     pub(super) fn clean_up(&mut self, answer: &Timed<Vec<String>>) {
         for lock in &answer.value {
-            self.check_reported_expiry(CLEANUP, lock, None, answer.window());
+            self.check_reported_expiry(Rule::Cleanup, lock, None, answer.window());
         }
 
         // A tick may have taken an expiry too.
         let last_removal = self.last_change.max(self.last_sweep);
-        self.check_unreported_expiries(CLEANUP, answer.from, last_removal);
+        self.check_unreported_expiries(Rule::Cleanup, answer.from, last_removal);
 
         self.last_change = answer.to;
         self.last_sweep = answer.to;
@@ -43,22 +25,22 @@ impl Model<'_> {
     /// Checks and records a tick, of which the script sees the lock and holder of each `LockExpired`.
     pub(super) fn tick_with_expiries(&mut self, answer: &Timed<Vec<(String, String)>>) {
         for (lock, holder) in &answer.value {
-            self.check_reported_expiry(TICK, lock, Some(holder), answer.window());
+            self.check_reported_expiry(Rule::Expiry, lock, Some(holder), answer.window());
         }
 
         // Only expiries that are older than the cleanup interval are due.
         let due_before = answer.from.minus(At::from_millis(self.settings.cleanup_ms));
-        self.check_unreported_expiries(TICK, due_before, self.last_change);
+        self.check_unreported_expiries(Rule::Expiry, due_before, self.last_change);
         self.end_tick(answer.window());
     }
 
     /// Checks one reported expiry of `lock`. Only a tick names the `holder`.
-    fn check_reported_expiry(&mut self, rules: ExpiryRules, name: &str, holder: Option<&String>, window: Window) {
+    fn check_reported_expiry(&mut self, rule: Rule, name: &str, holder: Option<&String>, window: Window) {
         let lock = self.locks.entry(name.to_owned()).or_default();
         let Some(index) = lock.last_lease else {
             return self
                 .report
-                .reject(rules.no_other, format!("no expiry of {name:?}, which was free"));
+                .reject(rule, format!("no expiry of {name:?}, which was free"));
         };
         let lease = &mut self.leases[index];
 
@@ -73,10 +55,10 @@ impl Model<'_> {
             lock.unreported_expiries -= 1;
         } else if may_have_expired {
             let expected = format!("the expiry of {name:?} with holder {:?}", lease.holder);
-            self.report.reject(rules.each_once, expected);
+            self.report.reject(rule, expected);
         } else if lease.ending == Some(Ending::Reported) {
             self.report
-                .reject(rules.each_once, format!("no second report of the expiry of {name:?}"));
+                .reject(rule, format!("no second report of the expiry of {name:?}"));
         } else {
             let state = if lease.ending.is_some() {
                 "was free"
@@ -84,13 +66,13 @@ impl Model<'_> {
                 "is still held"
             };
             self.report
-                .reject(rules.no_other, format!("no expiry of {name:?}, which {state}"));
+                .reject(rule, format!("no expiry of {name:?}, which {state}"));
         }
     }
 
     /// Requires that each lease that expired before `due_before` has been reported, unless it had
     /// expired by `last_removal`, when another call may have removed it.
-    fn check_unreported_expiries(&mut self, rules: ExpiryRules, due_before: At, last_removal: At) {
+    fn check_unreported_expiries(&mut self, rule: Rule, due_before: At, last_removal: At) {
         for (name, lock) in &mut self.locks {
             let Some(index) = lock.last_lease else { continue };
             let lease = &mut self.leases[index];
@@ -101,7 +83,7 @@ impl Model<'_> {
             lease.ending = Some(Ending::Swept);
             if last_removal.is_well_before(lease.expires_at) {
                 let expected = format!("a report that {name:?} has expired");
-                self.report.fail(rules.each_once, expected, "no such report");
+                self.report.fail(rule, expected, "no such report");
             } else {
                 lock.unreported_expiries += 1;
             }
@@ -112,14 +94,7 @@ impl Model<'_> {
     pub(super) fn tick_with_warnings(&mut self, answer: &Timed<Vec<(String, String, At)>>) {
         let window = answer.window();
 
-        let mut warned = BTreeSet::new();
         for (lock, holder, time_left) in &answer.value {
-            let is_first = warned.insert(lock);
-            self.report.require(
-                is_first,
-                Rule::WarningOther,
-                format_args!("at most one warning for {lock:?}"),
-            );
             self.check_warning(lock, holder, *time_left, window);
         }
 
@@ -137,7 +112,7 @@ impl Model<'_> {
         let last_lease = self.last_lease(lock);
         let Some(index) = last_lease.filter(|index| self.leases[*index].phase(window) != Phase::Over) else {
             let expected = format!("no warning for {lock:?}, which is free or has expired");
-            return self.report.reject(Rule::WarningOther, expected);
+            return self.report.reject(Rule::Warning, expected);
         };
         self.leases[index].was_warned = true;
 
@@ -151,8 +126,7 @@ impl Model<'_> {
         let least = lease.expires_at.minus(window.to);
         let most = lease.expires_at.minus(window.from);
         if !time_left.is_about_between(least, most) {
-            self.report
-                .fail_time_left(Rule::Warning, self.report.at, time_left, least);
+            self.report.fail_time_left(Rule::Warning, time_left, least);
         }
 
         let is_too_early = window
@@ -160,7 +134,7 @@ impl Model<'_> {
             .is_well_before(self.start_of_margin(lease, lease.max_duration));
         if is_too_early && !lease.is_repeated {
             let expected = format!("no warning for {lock:?}, because more than the margin is left");
-            self.report.reject(Rule::WarningOther, expected);
+            self.report.reject(Rule::Warning, expected);
         }
     }
 

@@ -3,7 +3,7 @@
 use ex05_protocol::{At, Slot, Timed};
 use judge::Violation;
 
-use super::lease::{Phase, Reading, Request};
+use super::lease::{Phase, Request};
 use super::{Guard, Model, Rule};
 
 impl Model<'_> {
@@ -101,37 +101,14 @@ impl Model<'_> {
         let (Some(time_left), Some(guard)) = (answer.value, self.guards.get(&g)) else {
             return;
         };
-        let lease = &mut self.leases[guard.lease];
-        let at = self.report.at;
+        let lease = &self.leases[guard.lease];
 
         // A renewal that counts from the old end can nearly double the time left.
         let least = lease.expires_at.minus(answer.to);
         let most = lease.max_duration.plus(lease.max_duration);
-        if lease.phase(answer.window()) == Phase::Held && !time_left.is_about_between(least, most) {
-            self.report.fail_time_left(Rule::Remaining, at, time_left, least);
-        }
-
-        lease.reading = Some(Reading {
-            at,
-            window: answer.window(),
-            time_left,
-        });
-    }
-
-    /// Records the `expires_at` that `get_lock_info` has returned for the lease `index`. If that end
-    /// was the same before a call of `time_remaining`, it determines the result of that call.
-    pub(super) fn confirm_time_remaining(&mut self, index: usize, expires_at: At) {
-        let lease = &mut self.leases[index];
-        let earlier_end = lease.described_end.replace(expires_at);
-        let Some(reading) = lease.reading.take() else {
-            return;
-        };
-
-        let least = expires_at.minus(reading.window.to);
-        let most = expires_at.minus(reading.window.from);
-        if earlier_end == Some(expires_at) && !reading.time_left.is_about_between(least, most) {
-            self.report
-                .fail_time_left(Rule::Remaining, reading.at, reading.time_left, least);
+        let is_known = lease.phase(answer.window()) == Phase::Held && !lease.is_repeated;
+        if is_known && !time_left.is_about_between(least, most) {
+            self.report.fail_time_left(Rule::Remaining, time_left, least);
         }
     }
 

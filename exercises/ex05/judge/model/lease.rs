@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ex05_protocol::{At, Refusal, Slot, Window};
+use ex05_protocol::{At, Slot, Window};
 
 const ALREADY_INVALID: &str = "is_valid has already returned false for this token";
 
@@ -46,28 +46,6 @@ pub(super) enum Ending {
     Swept,
 }
 
-/// The relation between a caller and the holder of a lease.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Caller {
-    Holder,
-    /// The holder, with another token than the latest.
-    WrongToken,
-    /// Another client, with the latest token.
-    WrongClient,
-    /// Another client, with another token.
-    Stranger,
-    /// The latest token is not known, because it is that of an unread guard.
-    Unknown,
-}
-
-/// A result of `time_remaining` that the next `get_lock_info` can confirm.
-pub(super) struct Reading {
-    /// The index of the step.
-    pub at: usize,
-    pub window: Window,
-    pub time_left: At,
-}
-
 /// A lease. It has several grants if its holder asked for the lock while it may still have held it.
 #[derive(Default)]
 pub(super) struct Lease {
@@ -106,12 +84,8 @@ pub(super) struct Lease {
     pub has_dropped_guard: bool,
     pub ending: Option<Ending>,
 
-    /// Whether a tick has warned about the lease since its last renewal.
+    /// Whether a tick has warned about the lease.
     pub was_warned: bool,
-    /// The `expires_at` that `get_lock_info` has returned last.
-    pub described_end: Option<At>,
-    /// A result of `time_remaining` since that call.
-    pub reading: Option<Reading>,
 }
 
 impl Lease {
@@ -162,24 +136,9 @@ impl Lease {
         self.holder == request.client && self.why_over(request.window.from).is_none()
     }
 
-    pub fn caller(&self, client: &str, token: u64) -> Caller {
-        let Some(latest_token) = self.latest_token else {
-            return Caller::Unknown;
-        };
-        match (client == self.holder, token == latest_token) {
-            (true, true) => Caller::Holder,
-            (true, false) => Caller::WrongToken,
-            (false, true) => Caller::WrongClient,
-            (false, false) => Caller::Stranger,
-        }
-    }
-
-    /// Returns the error for the holder's call with the wrong `token`.
-    pub fn wrong_token_error(&self, token: u64) -> Refusal {
-        Refusal::InvalidFencingToken {
-            expected: self.latest_token.unwrap_or_default(),
-            actual: token,
-        }
+    /// Returns whether the latest grant went to `client`, with `token`.
+    pub fn belongs_to(&self, client: &str, token: u64) -> bool {
+        self.holder == client && self.latest_token == Some(token)
     }
 
     /// Returns whether the service may report `expires_at` as the end of the lease.

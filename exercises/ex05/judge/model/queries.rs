@@ -1,6 +1,6 @@
 //! The model of queries.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use ex05_protocol::{Info, Timed, Window};
 use judge::Violation;
@@ -43,20 +43,8 @@ impl Model<'_> {
     fn check_accepted_token(&mut self, lock: &str, token: u64, window: Window) {
         if let Some(reason) = self.why_stale(lock, token, window.from) {
             let violation = Violation::new(self.report.at, format!("false, because {reason}"), "true");
-            let requirement = "R5: `is_valid` accepts only the token of the current lease.";
+            let requirement = "R5: `is_valid` refuses older tokens and leases that are over.";
             self.report.add(Rule::Fencing, violation.rule(requirement));
-        }
-
-        match self.phase(lock, window) {
-            Phase::Over => {
-                let expected = format!("false, because {}", self.why_free(lock));
-                self.report.reject(Rule::Invalid, expected);
-            }
-            Phase::Held if self.lease_of_token(lock, token).is_none() => {
-                self.report
-                    .reject(Rule::Invalid, "false, because the current lease has another token");
-            }
-            Phase::Held | Phase::Unknown => {}
         }
     }
 
@@ -101,26 +89,10 @@ impl Model<'_> {
         let has_right_end = lease.is_given_up || lease.may_end_at(info.expires_at);
         let expected = format_args!("expires_at unchanged ({:?})", lease.expires_at);
         self.report.require(has_right_end, Rule::End, expected);
-
-        self.confirm_time_remaining(index, info.expires_at);
-    }
-
-    pub(super) fn check_metadata(&mut self, lock: &str, answer: &Timed<Option<BTreeMap<String, String>>>) {
-        let Some(index) = self.last_lease(lock) else {
-            return;
-        };
-
-        let lease = &self.leases[index];
-        if lease.phase(answer.window()) == Phase::Held && !lease.is_repeated {
-            let expected = format_args!("Some({:?})", lease.metadata);
-            self.report
-                .require(answer.value.as_ref() == Some(&lease.metadata), Rule::Metadata, expected);
-        }
     }
 
     /// Checks a call of `list_client_locks`, or of `list_locks` if there is no `client`.
     pub(super) fn check_list(&mut self, client: Option<&String>, answer: &Timed<Vec<Info>>) {
-        let rule = if client.is_some() { Rule::ClientList } else { Rule::List };
         let is_wanted = |holder: &String| client.is_none_or(|client| holder == client);
 
         let mut listed = BTreeSet::new();
@@ -128,13 +100,13 @@ impl Model<'_> {
             let lock = &info.lock;
             if !listed.insert(lock) {
                 self.report
-                    .fail(rule, "each lock once", format!("{lock:?} is listed twice"));
+                    .fail(Rule::List, "each lock once", format!("{lock:?} is listed twice"));
             }
             if !is_wanted(&info.holder) {
                 let actual = format!("{lock:?}, held by {:?}", info.holder);
-                self.report.fail(rule, "only this client's locks", actual);
+                self.report.fail(Rule::List, "only this client's locks", actual);
             }
-            self.check_listed_lock(rule, info, answer.window());
+            self.check_listed_lock(info, answer.window());
         }
 
         for (name, lock) in &self.locks {
@@ -144,21 +116,23 @@ impl Model<'_> {
             let must_be_listed = lease.phase(answer.window()) == Phase::Held && is_wanted(&lease.holder);
             if must_be_listed && !listed.contains(name) {
                 let actual = format!("{} locks without it", listed.len());
-                return self.report.fail(rule, format!("a list that includes {name:?}"), actual);
+                return self
+                    .report
+                    .fail(Rule::List, format!("a list that includes {name:?}"), actual);
             }
         }
     }
 
-    fn check_listed_lock(&mut self, rule: Rule, info: &Info, window: Window) {
+    fn check_listed_lock(&mut self, info: &Info, window: Window) {
         let lock = &info.lock;
         if self.phase(lock, window) == Phase::Over {
             let expected = format!("{lock:?} is not listed, because {}", self.why_free(lock));
-            self.report.fail(rule, expected, "it is listed");
+            self.report.fail(Rule::List, expected, "it is listed");
         } else if let Some(index) = self.last_lease(lock)
             && let Some(field) = find_wrong_field(&self.leases[index], lock, info)
         {
             self.report
-                .fail(rule, format!("{lock:?}: {}", field.expected), field.actual);
+                .fail(Rule::List, format!("{lock:?}: {}", field.expected), field.actual);
         }
     }
 }

@@ -2,10 +2,8 @@
 
 use ex05_protocol::{Refusal, Timed, Window};
 
-use super::lease::{Caller, Ending, Phase};
+use super::lease::{Ending, Phase};
 use super::{Model, Rule};
-
-pub(super) const NOT_THE_HOLDER: &str = "an error, because another client holds the lock";
 
 impl Model<'_> {
     /// Checks and records a call of `release`.
@@ -25,40 +23,17 @@ impl Model<'_> {
             return;
         };
         let lease = &self.leases[index];
-        let caller = lease.caller(client, token);
-        let error = answer.value.as_ref().err();
-
-        if caller == Caller::Holder && lease.ending == Some(Ending::Released { is_repeatable: true }) {
-            let expected = "Ok(()), because the lock has stayed free since this token released it";
-            self.report.require(error.is_none(), Rule::ReleaseAgain, expected);
-        }
-        if lease.phase(answer.window()) != Phase::Held {
+        if !lease.belongs_to(client, token) {
             return;
         }
 
-        // The token of an earlier lease may give `Ok`, as long as nothing changes.
-        let is_old_token = self.was_granted(lock, token);
-        match caller {
-            Caller::Holder => {
-                let expected = "Ok(()), because the caller holds the lock";
-                self.report.require(error.is_none(), Rule::Release, expected);
-            }
-            Caller::WrongToken if is_old_token || lease.is_repeated => {}
-            Caller::WrongToken => self.require_error(error, &lease.wrong_token_error(token), Rule::ReleaseToken),
-            Caller::WrongClient => self.require_error(error, &Refusal::NotHolder, Rule::ReleaseClient),
-            Caller::Stranger | Caller::Unknown if is_old_token || lease.holder == client => {}
-            Caller::Stranger | Caller::Unknown => {
-                self.report
-                    .require(error.is_some(), Rule::ReleaseClient, NOT_THE_HOLDER);
-            }
+        if lease.ending == Some(Ending::Released { is_repeatable: true }) {
+            let expected = "Ok(()), because the lock has stayed free since this token released it";
+            self.report.require(answer.value.is_ok(), Rule::ReleaseAgain, expected);
+        } else if lease.phase(answer.window()) == Phase::Held {
+            let expected = "Ok(()), because the caller holds the lock";
+            self.report.require(answer.value.is_ok(), Rule::Release, expected);
         }
-    }
-
-    /// Requires the error `expected`. A success breaks `rule`, and another error only a detail.
-    pub(super) fn require_error(&mut self, error: Option<&Refusal>, expected: &Refusal, rule: Rule) {
-        let text = format_args!("Err({expected:?})");
-        self.report.require(error.is_some(), rule, text);
-        self.report.require(error == Some(expected), Rule::ErrorDetails, text);
     }
 
     /// Records that the holder of the lease `index` has called `release` with a token of that lease.

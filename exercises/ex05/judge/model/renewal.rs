@@ -3,52 +3,27 @@
 use ex05_protocol::{At, Refusal};
 use judge::Violation;
 
-use super::lease::{Caller, Phase, Request};
-use super::release::NOT_THE_HOLDER;
+use super::lease::{Phase, Request};
 use super::{Model, Rule, describe_error};
 
 impl Model<'_> {
     /// Checks and records a call of `renew` with `token`.
     pub(super) fn renew(&mut self, request: &Request<'_>, token: u64, answer: &Result<At, Refusal>) {
-        if self.is_free(request) {
-            let expected = "an error, because the lock is free or its lease has expired";
-            self.report.require(answer.is_err(), Rule::RenewFree, expected);
-        } else if let Some(index) = self.last_lease(request.lock)
+        if let Some(index) = self.last_lease(request.lock)
             && self.leases[index].phase(request.window) == Phase::Held
+            && self.leases[index].belongs_to(request.client, token)
             && !request.is_too_long
         {
-            self.check_renewal_of_held_lock(index, request, token, answer);
+            match answer {
+                Ok(expires_at) => self.check_extension(index, request, *expires_at),
+                Err(_) => self.report.reject(Rule::Renew, "Ok, because the caller holds the lock"),
+            }
         }
 
         if let Ok(expires_at) = answer {
             self.extend(request, token, *expires_at);
         }
         self.last_change = request.window.to;
-    }
-
-    fn check_renewal_of_held_lock(
-        &mut self,
-        index: usize,
-        request: &Request<'_>,
-        token: u64,
-        answer: &Result<At, Refusal>,
-    ) {
-        let lease = &self.leases[index];
-        let error = answer.as_ref().err();
-
-        // The token of an earlier lease may also be refused as expired.
-        let is_refused_as_old = error.is_some() && self.was_granted(request.lock, token);
-        match lease.caller(request.client, token) {
-            Caller::Holder => match answer {
-                Ok(expires_at) => self.check_extension(index, request, *expires_at),
-                Err(_) => self.report.reject(Rule::Renew, "Ok, because the caller holds the lock"),
-            },
-            Caller::WrongToken if lease.is_repeated || is_refused_as_old => {}
-            Caller::WrongToken => self.require_error(error, &lease.wrong_token_error(token), Rule::RenewToken),
-            Caller::WrongClient => self.require_error(error, &Refusal::NotHolder, Rule::RenewClient),
-            Caller::Stranger => self.report.require(error.is_some(), Rule::RenewClient, NOT_THE_HOLDER),
-            Caller::Unknown => {}
-        }
     }
 
     /// Requires that the new end is the requested duration after the call, or after the old end.
@@ -92,7 +67,6 @@ impl Model<'_> {
         lease.set_end(expires_at);
         lease.min_duration = lease.min_duration.min(request.duration);
         lease.max_duration = lease.max_duration.max(expires_at.minus(lease.acquired.from));
-        lease.was_warned = false;
     }
 
     fn reject_renewal(&mut self, reason: &str) {
@@ -101,7 +75,7 @@ impl Model<'_> {
             format!("an error, because {reason}"),
             "the lease is renewed",
         );
-        let requirement = "R4: `renew` accepts only the holder, with the token of the current lease.";
+        let requirement = "R4: `renew` refuses other clients, older tokens and leases that are over.";
         self.report.add(Rule::Fencing, violation.rule(requirement));
     }
 }

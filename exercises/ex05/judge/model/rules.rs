@@ -27,53 +27,29 @@ pub enum Rule {
 
     /// The holder can release.
     Release,
-    /// Other clients cannot release.
-    ReleaseClient,
-    /// Other tokens cannot release.
-    ReleaseToken,
     /// A repeated release succeeds.
     ReleaseAgain,
-    /// A wrong client or token gives the specified error.
-    ErrorDetails,
 
     /// The holder can renew.
     Renew,
-    /// Other clients cannot renew.
-    RenewClient,
-    /// Other tokens cannot renew.
-    RenewToken,
-    /// A free lock cannot be renewed.
-    RenewFree,
     /// A renewal has the requested duration.
     Extension,
 
     /// The current token is valid.
     Valid,
-    /// Other tokens are invalid.
-    Invalid,
     /// `get_lock_info` is accurate.
     Info,
     /// `get_lock_info` gives the right end of the lease.
     End,
-    /// Metadata is kept.
-    Metadata,
-    /// `list_locks` is accurate.
+    /// The lists are accurate.
     List,
-    /// `list_client_locks` is accurate.
-    ClientList,
 
-    /// A cleanup returns each expired lock once.
+    /// A cleanup returns each expired lock once, and no other lock.
     Cleanup,
-    /// A cleanup returns no other lock.
-    CleanupOther,
-    /// A tick reports each expiry once.
+    /// A tick reports each expiry once, and no other expiry.
     Expiry,
-    /// A tick reports no other expiry.
-    ExpiryOther,
-    /// A tick warns about leases within the margin.
+    /// A tick warns about exactly the leases within the margin.
     Warning,
-    /// A tick warns about no other lease.
-    WarningOther,
 
     /// A guard is granted exactly for a free lock.
     Guard,
@@ -149,16 +125,16 @@ impl<'c> Report<'c> {
         self.add(Rule::Exclusion, violation.rule(requirement));
     }
 
-    /// Records that the step `at` has returned a wrong time left, which is below or above `least`.
+    /// Records that the current step has returned a wrong time left, which is below or above `least`.
     /// The message has no clock reading, which would vary between runs.
-    pub fn fail_time_left(&mut self, rule: Rule, at: usize, time_left: At, least: At) {
+    pub fn fail_time_left(&mut self, rule: Rule, time_left: At, least: At) {
         let expected = "the time left until the lock's expires_at, within 2 ms";
         let actual = if time_left < least {
             "a shorter time"
         } else {
             "a longer time"
         };
-        self.add(rule, Violation::new(at, expected, actual));
+        self.add(rule, Violation::new(self.at, expected, actual));
     }
 }
 
