@@ -1,118 +1,44 @@
 //! Executes protocol steps on the submission.
 
-use ex11::{CapClassification, CapError, CapProperty, CapSimulator, ClientSession, ConsistencyLevel};
+use ex11::{CapClassification, CapSimulator, ClientSession, ConsistencyLevel};
 use ex11::{PacelcBehavior, QuorumConfig, SessionGuarantees};
-use ex11_protocol::{Guarantees, Kind, Level, Listing, Quorums, Refusal, ReplicaVersion, Systems, name_of};
+use ex11_protocol::{Found, Guarantees, Kind, Level, Quorums, Refusal, Systems, is_side, name_of};
 use runner::aio::{Flavor, Runtime};
-use runner::collections::{VecMap, VecSet};
 use runner::trace;
-use std::fmt::Debug;
-use std::mem;
+use std::time::Duration;
 
-/// Runs a future on a shared runtime. Starting one per step would dominate the cost of a check.
-fn block_on<T>(future: impl Future<Output = T>) -> T {
-    static RUNTIME: std::sync::LazyLock<Runtime> = std::sync::LazyLock::new(|| Runtime::new(Flavor::CurrentThread));
-    RUNTIME.block_on(future)
-}
+/// The virtual time that background tasks get after a partition has healed.
+const REPAIR_TIME: Duration = Duration::from_secs(1);
 
-/// A write that the submission has acknowledged.
-#[derive(Clone, Copy)]
-struct Acknowledged {
-    acks: u32,
-    version: u64,
-}
-
-/// The simulator and sessions of one script.
-#[derive(Default)]
+/// The simulator and the session of one script.
 pub struct Driver {
     system: Option<CapSimulator>,
+    session: Option<ClientSession>,
     /// The number of nodes.
     size: u32,
-    /// The node that the client is connected to, for diagrams.
-    client: u32,
-    sessions: VecMap<u8, ClientSession>,
-    /// The highest version so far.
-    newest: u64,
-    /// The acknowledged values, by key and version.
-    written: VecMap<(String, u64), Vec<u8>>,
+    is_partitioned: bool,
+    /// Its clock is paused, so that simulated latencies take no time.
+    runtime: Runtime,
 }
 
-impl Driver {
-    /// Returns the simulator. There is no default, so that counterexamples show the configuration.
-    fn system(&mut self) -> Result<&mut CapSimulator, Refusal> {
-        self.system.as_mut().ok_or(Refusal::NotCreated)
-    }
-
-    /// Returns the session in `slot` together with the simulator, which its calls need.
-    fn session_of(&mut self, slot: u8) -> Result<(&mut ClientSession, &mut CapSimulator), Refusal> {
-        let session = self.sessions.get_mut(&slot).ok_or(Refusal::NotCreated)?;
-        let system = self.system.as_mut().ok_or(Refusal::NotCreated)?;
-        Ok((session, system))
-    }
-
-    fn has_node(&self, node: u32) -> bool {
-        (1..=self.size).contains(&node)
-    }
-
-    /// Replaces the simulator by `system`, of `size` nodes, and forgets all sessions and writes.
-    fn start(&mut self, system: CapSimulator, size: u32) {
-        self.system = Some(system);
-        self.size = size;
-        self.client = 1;
-        // Avoids naming `ClientSession`, which the submission may lack.
-        drop(mem::take(&mut self.sessions));
-        self.newest = 0;
-        self.written.clear();
-    }
-
-    /// Translates a `version` that a replica lists for `key` into the write that it identifies.
-    fn identify_version(&self, key: &str, version: Option<u64>) -> ReplicaVersion {
-        match version {
-            None => ReplicaVersion::Unlisted,
-            Some(0) => ReplicaVersion::Zero,
-            Some(version) => match self.written.get(&(key.to_owned(), version)) {
-                Some(value) => ReplicaVersion::VersionOf(value.clone()),
-                None => ReplicaVersion::Unknown,
-            },
+impl Default for Driver {
+    fn default() -> Self {
+        Self {
+            system: None,
+            session: Default::default(),
+            size: 0,
+            is_partitioned: false,
+            runtime: Runtime::new(Flavor::Paused),
         }
-    }
-
-    /// Draws an operation on the client's node.
-    fn trace_call(&self, call: &str, key: &str, result: &dyn Debug) {
-        trace::local(
-            format_args!("node-{}", self.client),
-            format_args!("{call} {key}: {result:?}"),
-        );
-    }
-
-    /// Draws a write, and records its version if the write was acknowledged.
-    fn record_write(&mut self, key: String, value: Vec<u8>, result: Result<Acknowledged, Refusal>) {
-        self.trace_call("write", &key, &result.map(|_| &value));
-
-        if let Ok(Acknowledged { version, .. }) = result {
-            self.newest = self.newest.max(version);
-            self.written.insert((key, version), value);
-        }
-    }
-
-    /// Writes without a session, and records the write.
-    fn write_directly(&mut self, key: String, value: Vec<u8>) -> Result<Acknowledged, Refusal> {
-        let answer = block_on(self.system()?.write(&key, value.clone()));
-        let result = answer.map_err(refusal).map(|done| Acknowledged {
-            acks: done.acks,
-            version: done.version,
-        });
-
-        self.record_write(key, value, result);
-        result
     }
 }
 
-fn refusal(error: CapError) -> Refusal {
-    match error {
-        CapError::QuorumNotMet { needed, got } => Refusal::QuorumNotMet { needed, got },
-        _ => Refusal::PartitionUnavailable,
-    }
+/// Connects the client of `system`, which has `size` nodes, to `node`.
+fn connect(system: &mut Option<CapSimulator>, size: u32, node: u32) -> Result<&mut CapSimulator, Refusal> {
+    let has_node = (1..=size).contains(&node);
+    let system = system.as_mut().filter(|_| has_node).ok_or(Refusal::NotCreated)?;
+    system.connect(&name_of(node));
+    Ok(system)
 }
 
 fn quorums_of(config: QuorumConfig) -> Quorums {
@@ -143,133 +69,87 @@ fn level_of(level: Level) -> ConsistencyLevel {
 
 impl Systems for Driver {
     fn simulate(&mut self, kind: Kind, n: u32, w: u32, r: u32) {
-        let quorum = QuorumConfig { n, w, r };
-        self.start(CapSimulator::new(n, kind_of(kind)).with_quorum(quorum), n);
+        self.simulate_plain(kind, n);
+        self.system = self
+            .system
+            .take()
+            .map(|system| system.with_quorum(QuorumConfig { n, w, r }));
     }
 
     fn simulate_plain(&mut self, kind: Kind, n: u32) {
-        self.start(CapSimulator::new(n, kind_of(kind)), n);
+        let _context = self.runtime.handle().enter();
+        self.system = Some(CapSimulator::new(n, kind_of(kind)));
+        self.size = n;
     }
 
     fn partition(&mut self, nodes: Vec<u32>) {
-        let others = Vec::from_iter((1..=self.size).filter(|node| !nodes.contains(node)));
-        let has_two_sides = !nodes.is_empty() && !others.is_empty();
-        let are_all_known = nodes.iter().all(|node| self.has_node(*node));
-        if !has_two_sides || !are_all_known {
-            return;
-        }
-        let Ok(system) = self.system() else {
-            return;
-        };
-
-        let names = nodes.iter().copied().map(name_of).collect();
-        block_on(system.create_partition(names));
-        self.client = nodes[0];
-
-        let sorted_names = |side: Vec<u32>| VecSet::from_iter(side).into_iter().map(name_of);
-        trace::partition([sorted_names(nodes), sorted_names(others)]);
-    }
-
-    fn connect(&mut self, node: u32) {
-        if self.has_node(node)
-            && let Ok(system) = self.system()
+        if is_side(&nodes, self.size)
+            && let Some(system) = &mut self.system
         {
-            system.connect(&name_of(node));
-            self.client = node;
+            let listed: Vec<String> = nodes.iter().copied().map(name_of).collect();
+            self.runtime.block_on(system.create_partition(listed.clone()));
+            self.is_partitioned = true;
+
+            let others = (1..=self.size).filter(|node| !nodes.contains(node));
+            trace::partition([listed, others.map(name_of).collect()]);
         }
     }
 
     fn heal(&mut self) {
-        if let Ok(system) = self.system() {
-            block_on(system.heal_partition());
+        if self.is_partitioned
+            && let Some(system) = &mut self.system
+        {
+            self.runtime.block_on(system.heal_partition());
+            self.runtime.advance(REPAIR_TIME);
+            self.is_partitioned = false;
             trace::heal();
         }
     }
 
-    fn write(&mut self, key: String, value: Vec<u8>) -> Result<u32, Refusal> {
-        self.write_directly(key, value).map(|write| write.acks)
+    fn write(&mut self, node: u32, key: String, value: u8) -> Result<(), Refusal> {
+        let system = connect(&mut self.system, self.size, node)?;
+        let answer = self.runtime.block_on(system.write(&key, vec![value]));
+        let result = answer.map(|_| ()).map_err(|_| Refusal::Refused);
+
+        trace::local(name_of(node), format_args!("write {key} = {value}: {result:?}"));
+        result
     }
 
-    fn write_many(&mut self, count: u32) -> u32 {
-        let Ok(system) = self.system() else {
-            return 0;
-        };
-        block_on(async {
-            let mut acknowledged = 0;
-            for key in (0..count).map(|number| number.to_string()) {
-                acknowledged += u32::from(system.write(&key, vec![0]).await.is_ok());
-            }
-            acknowledged
-        })
+    fn read(&mut self, node: u32, key: String, level: Level) -> Found {
+        let system = connect(&mut self.system, self.size, node)?;
+        let answer = self.runtime.block_on(system.read(&key, level_of(level)));
+        let result = answer.map(|found| found.value).map_err(|_| Refusal::Refused);
+
+        trace::local(name_of(node), format_args!("read {key}: {result:?}"));
+        result
     }
 
-    fn count_absent(&mut self, count: u32) -> u32 {
-        let Ok(system) = self.system() else {
-            return 0;
-        };
-        block_on(async {
-            let mut absent = 0;
-            for key in (0..count).map(|number| number.to_string()) {
-                let found = system.read(&key, ConsistencyLevel::Eventual).await;
-                absent += u32::from(found.is_ok_and(|found| found.value.is_none()));
-            }
-            absent
-        })
-    }
+    fn survey(&mut self, key: String) -> Vec<Found> {
+        if self.is_partitioned {
+            return Vec::new();
+        }
+        for node in 1..=self.size {
+            let _ = self.read(node, key.clone(), Level::Linearizable);
+        }
 
-    fn write_version(&mut self, key: String, value: Vec<u8>) -> Result<bool, Refusal> {
-        let highest_before = self.newest;
-        let write = self.write_directly(key, value)?;
-        Ok(write.version > highest_before)
-    }
-
-    fn read(&mut self, key: String, level: Level) -> Result<Option<Vec<u8>>, Refusal> {
-        let answer = block_on(self.system()?.read(&key, level_of(level)));
-        let value = answer.map(|found| found.value).map_err(|_| Refusal::Refused);
-
-        self.trace_call("read", &key, &value);
-        value
-    }
-
-    fn read_version(&mut self, key: String, level: Level) -> Result<bool, Refusal> {
-        let answer = block_on(self.system()?.read(&key, level_of(level)));
-        let found = answer.map_err(|_| Refusal::Refused)?;
-
-        let Some(value) = found.value else {
-            return Ok(found.version == 0);
-        };
-        let value_of_that_version = self.written.get(&(key, found.version));
-        Ok(value_of_that_version == Some(&value))
+        let mut values = Vec::new();
+        for node in 1..=self.size {
+            self.partition(vec![node]);
+            values.push(self.read(node, key.clone(), Level::Eventual));
+            self.heal();
+        }
+        values
     }
 
     fn is_consistent(&mut self, key: String) -> bool {
-        let Ok(system) = self.system() else {
+        let Some(system) = &self.system else {
             return false;
         };
-        block_on(system.check_consistency(&key)).consistent
-    }
-
-    fn versions(&mut self, key: String) -> Listing {
-        let Ok(system) = self.system() else {
-            return Listing::default();
-        };
-        let listed = block_on(system.check_consistency(&key)).versions;
-
-        let mut versions = Vec::new();
-        for node in 1..=self.size {
-            let name = name_of(node);
-            let version = self.identify_version(&key, listed.get(&name).copied());
-            trace::state(&name, format_args!("{version:?}"));
-            versions.push(version);
-        }
-        Listing {
-            replicas: listed.len(),
-            versions,
-        }
+        self.runtime.block_on(system.check_consistency(&key)).consistent
     }
 
     fn pacelc(&mut self) -> String {
-        let Ok(system) = self.system() else {
+        let Some(system) = &self.system else {
             return String::new();
         };
         let text = match system.pacelc() {
@@ -281,46 +161,27 @@ impl Systems for Driver {
         text.to_owned()
     }
 
-    fn new_session(&mut self, slot: u8, guarantees: Guarantees) {
+    fn new_session(&mut self, guarantees: Guarantees) {
         let session = ClientSession::new(SessionGuarantees {
             read_your_writes: guarantees.read_your_writes,
             monotonic_reads: guarantees.monotonic_reads,
             monotonic_writes: guarantees.monotonic_writes,
         });
-        self.sessions.insert(slot, session);
+        self.session = Some(session);
     }
 
-    fn session_write(&mut self, slot: u8, key: String, value: Vec<u8>) -> Result<u32, Refusal> {
-        let (session, system) = self.session_of(slot)?;
-        let answer = block_on(session.write(system, &key, value.clone()));
-        let result = answer.map_err(refusal).map(|done| Acknowledged {
-            acks: done.acks,
-            version: done.version,
-        });
-
-        self.record_write(key, value, result);
-        result.map(|write| write.acks)
+    fn session_write(&mut self, node: u32, key: String, value: u8) -> Result<(), Refusal> {
+        let session = self.session.as_mut().ok_or(Refusal::NotCreated)?;
+        let system = connect(&mut self.system, self.size, node)?;
+        let answer = self.runtime.block_on(session.write(system, &key, vec![value]));
+        answer.map(|_| ()).map_err(|_| Refusal::Refused)
     }
 
-    fn session_read(&mut self, slot: u8, key: String, level: Level) -> Result<Option<Vec<u8>>, Refusal> {
-        let (session, system) = self.session_of(slot)?;
-        let answer = block_on(session.read(system, &key, level_of(level)));
-        let value = answer.map(|found| found.value).map_err(|_| Refusal::Refused);
-
-        self.trace_call("read", &key, &value);
-        value
-    }
-
-    fn session_use_keys(&mut self, slot: u8, count: u32) {
-        let Ok((session, system)) = self.session_of(slot) else {
-            return;
-        };
-        block_on(async {
-            for key in (0..count).map(|number| number.to_string()) {
-                let _ = session.write(system, &key, vec![0]).await;
-                let _ = session.read(system, &key, ConsistencyLevel::Eventual).await;
-            }
-        });
+    fn session_read(&mut self, node: u32, key: String, level: Level) -> Found {
+        let session = self.session.as_mut().ok_or(Refusal::NotCreated)?;
+        let system = connect(&mut self.system, self.size, node)?;
+        let answer = self.runtime.block_on(session.read(system, &key, level_of(level)));
+        answer.map(|found| found.value).map_err(|_| Refusal::Refused)
     }
 
     fn overlaps(&mut self, n: u32, w: u32, r: u32) -> bool {
@@ -333,19 +194,5 @@ impl Systems for Driver {
 
     fn available(&mut self, n: u32) -> Quorums {
         quorums_of(QuorumConfig::available(n))
-    }
-
-    fn properties(&mut self, kind: Kind) -> String {
-        let letter = |property: CapProperty| match property {
-            CapProperty::Availability => 'A',
-            CapProperty::Consistency => 'C',
-            CapProperty::PartitionTolerance => 'P',
-        };
-        let letters: VecSet<char> = kind_of(kind).properties().into_iter().map(letter).collect();
-        letters.into_iter().collect()
-    }
-
-    fn is_weaker(&mut self, a: Level, b: Level) -> bool {
-        level_of(a) < level_of(b)
     }
 }

@@ -1,7 +1,7 @@
-//! The protocol of EX11: one simulator and its client sessions.
+//! The protocol of EX11: one simulator and a client session.
 //!
-//! Nodes are numbered from 1. Version numbers are unspecified, so the driver reports only their
-//! order and the write that they identify.
+//! Nodes are numbered from 1. Each read and write first connects the client to a node, so no step
+//! depends on the side on which a partition leaves the client.
 
 use serde::{Deserialize, Serialize};
 
@@ -34,42 +34,14 @@ pub enum Level {
 /// The reason why an operation failed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Refusal {
-    /// Too few nodes are reachable for a write.
-    QuorumNotMet {
-        /// The write quorum.
-        needed: u32,
-        /// The number of reachable nodes.
-        got: u32,
-    },
-    /// A write is refused because of a partition.
-    PartitionUnavailable,
-    /// A read returned an error, whose kind is unspecified.
+    /// The call has returned an error.
     Refused,
-    /// The script has not created the simulator or the session.
+    /// The script has not created the node or the session.
     NotCreated,
 }
 
-/// The version of a key that `check_consistency` reports for a replica.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub enum ReplicaVersion {
-    /// The replica is not listed.
-    Unlisted,
-    /// Version 0.
-    Zero,
-    /// The version of the write of this value.
-    VersionOf(Vec<u8>),
-    /// A version that no write of the key has.
-    Unknown,
-}
-
-/// The `versions` of a `ConsistencyCheck`.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Listing {
-    /// The number of listed replicas, whatever their names.
-    pub replicas: usize,
-    /// The version at each node, from node 1 on.
-    pub versions: Vec<ReplicaVersion>,
-}
+/// The result of a read.
+pub type Found = Result<Option<Vec<u8>>, Refusal>;
 
 /// Mirrors `QuorumConfig`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -98,6 +70,12 @@ pub fn name_of(node: u32) -> String {
     format!("node-{node}")
 }
 
+/// Returns whether `nodes` are some of `size` nodes, but not all, each listed once.
+pub fn is_side(nodes: &[u32], size: u32) -> bool {
+    let listed = (1..=size).filter(|node| nodes.contains(node)).count();
+    listed == nodes.len() && (1..size as usize).contains(&listed)
+}
+
 /// Formats node names as Rust expressions.
 fn names(nodes: &[u32]) -> String {
     let mut expressions = Vec::new();
@@ -114,39 +92,28 @@ runner::protocol! {
         fn simulate(kind: Kind, n: u32, w: u32, r: u32) => "let mut sim = CapSimulator::new({n}, CapClassification::{kind:?}).with_quorum(QuorumConfig {{ n: {n}, w: {w}, r: {r} }});";
         /// Creates a simulator with default quorums.
         fn simulate_plain(kind: Kind, n: u32) => "let mut sim = CapSimulator::new({n}, CapClassification::{kind:?});";
-        /// Separates `nodes` from the rest. Skipped if a side is empty or a node is unknown.
+        /// Separates `nodes` from the rest. Skipped unless [`is_side`].
         fn partition(nodes: Vec<u32>) => { format!("sim.create_partition(vec![{}]).await;", names(nodes)) };
-        /// Moves the client. Skipped if the node is unknown.
-        fn connect(node: u32) => { format!("sim.connect({:?});", name_of(*node)) };
-        /// Heals the partition.
+        /// Heals the partition. Skipped if there is none.
         fn heal() => "sim.heal_partition().await;";
-        /// Writes a value and returns `acks`.
-        fn write(key: String, value: Vec<u8>) -> Result<u32, Refusal> => "sim.write({key:?}, vec!{value:?}).await.map(|done| done.acks)";
-        /// Writes many numbered keys. Returns how many writes are acknowledged.
-        fn write_many(count: u32) -> u32 => "/* for each key from \"0\" until \"{count}\" */ sim.write(key, vec![0]).await /* the number of successes */";
-        /// Reads many numbered keys. Returns how many have no value.
-        fn count_absent(count: u32) -> u32 => "/* for each key from \"0\" until \"{count}\" */ sim.read(key, ConsistencyLevel::Eventual).await /* the number of keys without a value */";
-        /// Writes a value and returns whether its version exceeds all earlier ones.
-        fn write_version(key: String, value: Vec<u8>) -> Result<bool, Refusal> => "sim.write({key:?}, vec!{value:?}).await.map(|done| done.version > highest_version_so_far)";
-        /// Reads a value.
-        fn read(key: String, level: Level) -> Result<Option<Vec<u8>>, Refusal> => "sim.read({key:?}, ConsistencyLevel::{level:?}).await.map(|found| found.value)";
-        /// Returns whether a read reports the version of its value, or 0 without a value.
-        fn read_version(key: String, level: Level) -> Result<bool, Refusal> => "sim.read({key:?}, ConsistencyLevel::{level:?}).await.map(|found| found.version == version_of(found.value))";
-        /// Returns whether all replicas have the same version of a key.
+        /// Writes a one-byte value through a node.
+        fn write(node: u32, key: String, value: u8) -> Result<(), Refusal> => "sim.connect(\"node-{node}\"); sim.write({key:?}, vec![{value}]).await";
+        /// Reads a value through a node.
+        fn read(node: u32, key: String, level: Level) -> Found => "sim.connect(\"node-{node}\"); sim.read({key:?}, ConsistencyLevel::{level:?}).await.map(|found| found.value)";
+        /// Reads a key through each node, so that reads may repair the replicas, and then returns
+        /// what each node answers when it is isolated. Skipped during a partition.
+        fn survey(key: String) -> Vec<Found> => "// read {key:?} through each node; then isolate each node in turn, read {key:?} there and heal";
+        /// Returns whether all replicas agree on a key.
         fn is_consistent(key: String) -> bool => "sim.check_consistency({key:?}).await.consistent";
-        /// Returns the version of a key at each replica.
-        fn versions(key: String) -> Listing => "sim.check_consistency({key:?}).await.versions";
         /// Returns the PACELC class.
         fn pacelc() -> String => "sim.pacelc()";
 
-        /// Creates a session, which later steps name by its slot.
-        fn new_session(slot: u8, guarantees: Guarantees) => "let mut s{slot} = ClientSession::new(Session{guarantees:?});";
-        /// Writes through a session and returns `acks`.
-        fn session_write(slot: u8, key: String, value: Vec<u8>) -> Result<u32, Refusal> => "s{slot}.write(&mut sim, {key:?}, vec!{value:?}).await.map(|done| done.acks)";
-        /// Reads through a session.
-        fn session_read(slot: u8, key: String, level: Level) -> Result<Option<Vec<u8>>, Refusal> => "s{slot}.read(&mut sim, {key:?}, ConsistencyLevel::{level:?}).await.map(|found| found.value)";
-        /// Writes and reads many numbered keys through a session, and ignores the results.
-        fn session_use_keys(slot: u8, count: u32) => "for key in (0..{count}).map(|i| i.to_string()) {{ let _ = s{slot}.write(&mut sim, &key, vec![0]).await; let _ = s{slot}.read(&mut sim, &key, ConsistencyLevel::Eventual).await; }}";
+        /// Creates the session.
+        fn new_session(guarantees: Guarantees) => "let mut session = ClientSession::new(Session{guarantees:?});";
+        /// Writes through the session.
+        fn session_write(node: u32, key: String, value: u8) -> Result<(), Refusal> => "sim.connect(\"node-{node}\"); session.write(&mut sim, {key:?}, vec![{value}]).await";
+        /// Reads through the session.
+        fn session_read(node: u32, key: String, level: Level) -> Found => "sim.connect(\"node-{node}\"); session.read(&mut sim, {key:?}, ConsistencyLevel::{level:?}).await.map(|found| found.value)";
 
         /// Returns whether the quorums overlap.
         fn overlaps(n: u32, w: u32, r: u32) -> bool => "QuorumConfig {{ n: {n}, w: {w}, r: {r} }}.is_strongly_consistent()";
@@ -154,9 +121,5 @@ runner::protocol! {
         fn strong(n: u32) -> Quorums => "QuorumConfig::strong({n})";
         /// Returns the available quorums of `n` nodes.
         fn available(n: u32) -> Quorums => "QuorumConfig::available({n})";
-        /// Returns the initials of a classification's properties, in alphabetical order.
-        fn properties(kind: Kind) -> String => "CapClassification::{kind:?}.properties()";
-        /// Returns whether the level `a` is below the level `b`.
-        fn is_weaker(a: Level, b: Level) -> bool => "ConsistencyLevel::{a:?} < ConsistencyLevel::{b:?}";
     }
 }

@@ -1,6 +1,6 @@
 //! The workload of the cost budget: reads and writes in a store with many keys.
 
-use ex11::{CapClassification, CapSimulator, ConsistencyLevel};
+use ex11::{CapClassification, CapSimulator, ConsistencyLevel, QuorumConfig};
 use runner::Work;
 use runner::aio::{Flavor, Runtime};
 
@@ -11,15 +11,15 @@ const READS: usize = 8;
 
 /// Reads some of `size` stored keys and overwrites one. Returns the number of successful calls.
 fn read_write(size: usize) -> Work {
-    let runtime = Runtime::new(Flavor::CurrentThread);
+    let runtime = Runtime::new(Flavor::Paused);
     let keys: Vec<String> = (0..size).map(|number| format!("key-{number:05}")).collect();
     let mut sim = runtime.block_on(async {
         // Without this test, a simulator that does nothing would meet the budget.
-        let mut minority = CapSimulator::new(3, CapClassification::CP);
-        minority.create_partition(vec!["node-1".to_owned()]).await;
+        let mut partitioned = CapSimulator::new(3, CapClassification::CP).with_quorum(QuorumConfig::strong(3));
+        partitioned.create_partition(vec!["node-1".to_owned()]).await;
         assert!(
-            minority.write("key", vec![1]).await.is_err(),
-            "a CP minority must refuse writes"
+            partitioned.write("key", vec![1]).await.is_err(),
+            "test_cp_rejects_during_partition must pass"
         );
 
         let mut sim = CapSimulator::new(3, CapClassification::AP);

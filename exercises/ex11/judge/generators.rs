@@ -1,17 +1,16 @@
-//! Generates systems, calls and histories.
-
-use std::ops::Range;
+//! Generates systems and their histories.
 
 use ex11_protocol::{Kind, Level, Step, steps::*};
 use proptest::sample::{select, subsequence};
 use proptest::{collection::vec, prelude::*};
 
-use crate::judge::calls::barely_overlapping;
-
-/// The most nodes that a generated system has.
-pub const MAX_NODES: u32 = 6;
+/// The numbers of nodes. With ten nodes, the name of node 1 is a prefix of another name.
+const SIZES: [u32; 6] = [2, 3, 4, 5, 6, 10];
 /// The keys of generated calls.
-pub const KEYS: [&str; 2] = ["x", "y"];
+const KEYS: [&str; 2] = ["x", "y"];
+
+/// Generates a call on a system with this number of nodes.
+pub type Calls = fn(u32) -> BoxedStrategy<Step>;
 
 /// Generates mostly the same key, so that calls conflict.
 pub fn any_key() -> impl Strategy<Value = String> {
@@ -19,109 +18,86 @@ pub fn any_key() -> impl Strategy<Value = String> {
     prop_oneof![3 => Just(frequent.to_owned()), 1 => Just(rare.to_owned())]
 }
 
-/// Generates few distinct values, so that some writes repeat the stored value.
-pub fn any_value() -> impl Strategy<Value = Vec<u8>> {
-    (0..6_u8).prop_map(|byte| vec![byte])
+/// Generates a write through one of `n` nodes. [`history`] chooses the value.
+pub fn any_write(n: u32) -> BoxedStrategy<Step> {
+    (1..=n, any_key()).prop_map(|(node, key)| write(node, key, 0)).boxed()
 }
 
-pub fn any_write() -> BoxedStrategy<Step> {
-    (any_key(), any_value())
-        .prop_map(|(key, value)| write(key, value))
-        .boxed()
+/// Generates a write, or a read at one of the `levels`.
+pub fn write_or_read(n: u32, levels: &'static [Level]) -> BoxedStrategy<Step> {
+    let any_read = (1..=n, any_key(), select(levels)).prop_map(|(node, key, level)| read(node, key, level));
+    prop_oneof![any_write(n), any_read].boxed()
 }
 
-/// Generates a read at one of the `levels`.
-pub fn read_at(levels: &'static [Level]) -> BoxedStrategy<Step> {
-    (any_key(), select(levels))
-        .prop_map(|(key, level)| read(key, level))
-        .boxed()
+pub fn any_partition(n: u32) -> impl Strategy<Value = Step> {
+    let side = subsequence(Vec::from_iter(1..=n), 1..n as usize);
+    side.prop_shuffle().prop_map(partition)
 }
 
-/// Generates a partition, a move of the client, or a healing. [`history`] fits the node numbers to
-/// the system.
-pub fn network_change() -> BoxedStrategy<Step> {
-    prop_oneof![
-        3 => vec(1..=MAX_NODES, 1..5).prop_map(partition),
-        2 => (1..=MAX_NODES).prop_map(connect),
-        1 => Just(heal()),
-    ]
-    .boxed()
+/// Generates a system with its default quorums.
+pub fn default_system(kind: Kind) -> impl Strategy<Value = Step> {
+    select(&SIZES).prop_map(move |n| simulate_plain(kind, n))
 }
 
-/// Returns the systems of each of `kinds` and of each size, whose quorums exceed the number of
-/// nodes by an amount within `excess`. Quorums overlap if `w + r - n` is positive.
-fn systems_with_excess(kinds: &[Kind], excess: Range<i64>) -> Vec<Step> {
-    let mut systems = Vec::new();
-    for n in 2..=MAX_NODES {
-        for w in 1..=n {
-            for r in 1..=n {
-                if excess.contains(&(i64::from(w + r) - i64::from(n))) {
-                    systems.extend(kinds.iter().map(|kind| simulate(*kind, n, w, r)));
-                }
-            }
-        }
-    }
-    systems
+/// Generates a CP system with any quorums.
+pub fn any_cp_system() -> impl Strategy<Value = Step> {
+    let quorums = select(&SIZES).prop_flat_map(|n| (Just(n), 1..=n, 1..=n));
+    quorums.prop_map(|(n, w, r)| simulate(Kind::CP, n, w, r))
 }
 
-/// Generates a system of one of `kinds` whose quorums overlap in one or two nodes. Larger quorums
-/// would refuse most calls.
-pub fn overlapping_system(kinds: &[Kind]) -> BoxedStrategy<Step> {
-    select(systems_with_excess(kinds, 1..3)).boxed()
+/// Generates a CP system whose writes need a majority, with the smallest overlapping read quorum.
+pub fn strong_cp_system() -> impl Strategy<Value = Step> {
+    // A bare majority is frequent, because larger quorums refuse most writes during a partition.
+    let write_quorum = |n: u32| prop_oneof![Just(n / 2 + 1), n / 2 + 1..=n];
+    let quorums = select(&SIZES).prop_flat_map(move |n| (Just(n), write_quorum(n)));
+    quorums.prop_map(|(n, w)| simulate(Kind::CP, n, w, n + 1 - w))
 }
 
-/// Generates a system of this `kind` whose read and write quorums can miss each other.
-pub fn disjoint_system(kind: Kind) -> BoxedStrategy<Step> {
-    select(systems_with_excess(&[kind], i64::MIN..1)).boxed()
-}
-
-/// Like [`overlapping_system`], but some systems keep their default quorums. The sizes of the
-/// default quorums are unspecified, so results may differ from the reference's.
-pub fn overlapping_or_default_system(kinds: &'static [Kind]) -> BoxedStrategy<Step> {
-    let with_defaults = (select(kinds), 2..=MAX_NODES).prop_map(|(kind, n)| simulate_plain(kind, n));
-    prop_oneof![4 => overlapping_system(kinds), 1 => with_defaults].boxed()
-}
-
-/// Generates a script that creates a `system`, and then takes a number of `step`s.
-pub fn history(system: BoxedStrategy<Step>, step: impl Strategy<Value = Step>) -> impl Strategy<Value = Vec<Step>> {
-    (system, vec(step, 2..24)).prop_map(|(system, steps)| {
+/// Generates a `system` and a few rounds, each of `calls`, a partition, more `calls` and a healing.
+pub fn history(system: impl Strategy<Value = Step>, calls: Calls) -> impl Strategy<Value = Vec<Step>> {
+    system.prop_flat_map(move |system| {
         let (Step::simulate { n, .. } | Step::simulate_plain { n, .. }) = system else {
             unreachable!("a history starts with the creation of a system");
         };
 
-        let mut script = vec![system];
-        script.extend(steps.into_iter().map(|step| fit_to_cluster(step, n)));
-        script
+        let round = (vec(calls(n), 0..4), any_partition(n), vec(calls(n), 1..10));
+        vec(round, 1..4).prop_map(move |rounds| {
+            let mut script = vec![system.clone()];
+            for (before, partition, during) in rounds {
+                script.extend([before, vec![partition], during, vec![heal()]].concat());
+            }
+            with_distinct_values(script)
+        })
     })
 }
 
-/// Maps the node numbers of `step` to `1..=size`, and leaves a node on each side of a partition.
-fn fit_to_cluster(step: Step, size: u32) -> Step {
-    let fit = |node: u32| (node - 1) % size + 1;
-    match step {
-        Step::partition { nodes } => {
-            let most_listed = size as usize - 1;
-            partition(nodes.into_iter().take(most_listed).map(fit).collect())
+/// Gives each write its own value. The order of the values differs from the order of the writes.
+fn with_distinct_values(mut script: Vec<Step>) -> Vec<Step> {
+    /// An odd stride visits each byte once.
+    const STRIDE: u8 = 101;
+
+    let mut last_value = 0_u8;
+    for step in &mut script {
+        if let Step::write { value, .. } | Step::session_write { value, .. } = step {
+            last_value = last_value.wrapping_add(STRIDE);
+            *value = last_value;
         }
-        Step::connect { node } => connect(fit(node)),
-        other => other,
     }
+    script
 }
 
-/// Generates histories in which each partition replaces the previous one without healing, so that
-/// the nodes of one side hold different versions. A few `step`s follow each partition.
-pub fn shifting_sides(kind: Kind, step: BoxedStrategy<Step>) -> impl Strategy<Value = Vec<Step>> {
-    (3..=5_u32).prop_flat_map(move |n| {
-        let at_least_half = n as usize / 2..n as usize;
-        let side = subsequence(Vec::from_iter(1..=n), at_least_half).prop_shuffle();
-        let round = (side, vec(step.clone(), 1..4)).prop_map(partition_and_continue);
+/// Inserts the `steps` for each key after each healing of `script`.
+pub fn after_each_healing(script: Vec<Step>, steps: &[fn(String) -> Step]) -> Vec<Step> {
+    let mut result = Vec::new();
+    for step in script {
+        let is_healing = matches!(step, Step::heal {});
+        result.push(step);
 
-        let system = (2..n).prop_map(move |w| barely_overlapping(kind, n, w));
-        (system, vec(round, 3..9)).prop_map(|(system, rounds)| [vec![system], rounds.concat()].concat())
-    })
-}
-
-/// Returns the partition that splits off `side`, followed by `steps`.
-fn partition_and_continue((side, steps): (Vec<u32>, Vec<Step>)) -> Vec<Step> {
-    [vec![partition(side)], steps].concat()
+        if is_healing {
+            for key in KEYS {
+                result.extend(steps.iter().map(|step| step(key.into())));
+            }
+        }
+    }
+    result
 }

@@ -1,126 +1,262 @@
-//! Checks of exactly which reads and writes each kind of system serves during a partition.
+//! Checks of CP, AP and CA systems. Each check is followed by its rule.
 
-use ex11_protocol::{Kind, Script, Step, steps::*};
-use judge::{PropertyRunner, Verdict, Violation, matches_reference};
+use ex11_protocol::{Kind, Level, Quorums, Response, Script, Step, steps::*};
+use judge::{Progress, PropertyRunner, Verdict, shrink};
 use proptest::prelude::*;
 
-use crate::judge::calls::{get, get_strongly, isolate, put};
-use crate::judge::comparison::{same_outcomes, same_responses};
-use crate::judge::generators::{any_write, history, network_change, overlapping_system, read_at};
-use crate::judge::model::Cluster;
-use crate::judge::scenarios::{after_a_missed_write, sides_are_miscounted};
-use crate::judge::{Case, KINDS, LEVELS};
+use crate::judge::LEVELS;
+use crate::judge::generators::{
+    after_each_healing, any_cp_system, any_key, any_partition, any_write, default_system, history, strong_cp_system,
+    write_or_read,
+};
+use crate::judge::model::{Model, Write, obeys};
 
-/// R4, R3: a CP system accepts a write exactly if at least `w` nodes are reachable.
-pub fn a_cp_write_needs_its_quorum(property: &mut PropertyRunner<Script>) -> Verdict {
-    let step = prop_oneof![network_change(), any_write()];
-    let generated = history(overlapping_system(&[Kind::CP]), step);
-    let fixed = sides_are_miscounted(Kind::CP, &put("y", 1));
-
-    let verdict = property.cases(128).forall(generated, same_outcomes);
-    verdict.and_then(|| property.every(fixed, same_outcomes))
+fn require(holds: bool, expected: impl Into<String>) -> Result<(), String> {
+    if holds { Ok(()) } else { Err(expected.into()) }
 }
 
-/// R4, R6, R8, R10: `acks` and `QuorumNotMet` count the reachable nodes, and a partitioned CA
-/// system returns `PartitionUnavailable`.
-pub fn writes_report_the_reachable_nodes(property: &mut PropertyRunner<Script>) -> Verdict {
-    let step = prop_oneof![network_change(), any_write()];
-    let generated = history(overlapping_system(&KINDS), step);
-
-    let mut fixed = KINDS.map(|kind| sides_are_miscounted(kind, &put("x", 1))).concat();
-    for w in 1..=3 {
-        let disjoint_quorums_are_replaced = vec![simulate(Kind::CP, 5, w, 1), partition(vec![1, 2]), put("x", 1)];
-        fixed.push(disjoint_quorums_are_replaced);
-    }
-
-    let verdict = property.cases(128).forall(generated, writes_match_reference);
-    verdict.and_then(|| property.every(fixed, writes_match_reference))
+/// Fails a vacuous pass: a system of this `kind` must be able to store a value.
+fn require_storage(property: &mut PropertyRunner<Script>, verdict: Verdict, kind: Kind) -> Verdict {
+    let script = [
+        simulate_plain(kind, 3),
+        write(1, "x".into(), 1),
+        partition(vec![1]),
+        heal(),
+        read(1, "x".into(), Level::Linearizable),
+        read(1, "x".into(), Level::Eventual),
+    ];
+    let has_the_value = |response: &Response| *response == Response::read(Ok(Some(vec![1])));
+    let progress = Progress::new(&script, "the value cannot be written and read back", has_the_value);
+    property.require_progress(verdict, progress)
 }
 
-/// Compares with the reference. A wrong write names the requirement of the script's kind of system.
-fn writes_match_reference(case: &Case<'_>) -> Result<(), Violation> {
-    let Err(violation) = matches_reference(case) else {
+/// R2: a read returns only values that were written to its key, and no value that was written on
+/// the other side during the current partition.
+pub fn no_value_crosses_a_partition(property: &mut PropertyRunner<Script>) -> Verdict {
+    let systems = prop_oneof![3 => default_system(Kind::AP), 1 => strong_cp_system()];
+    let histories = history(systems, |n| write_or_read(n, &LEVELS));
+    let names_match_by_prefix = vec![
+        simulate_plain(Kind::AP, 10),
+        partition(vec![1]),
+        write(1, "x".into(), 1),
+        read(10, "x".into(), Level::Eventual),
+    ];
+
+    let verdict = property.forall(histories, obeys(reads_its_own_side));
+    let verdict = verdict.and_then(|| property.every([names_match_by_prefix], obeys(reads_its_own_side)));
+    require_storage(property, verdict, Kind::AP)
+}
+
+fn reads_its_own_side(model: &Model, step: &Step, response: &Response) -> Result<(), String> {
+    let (Step::read { node, key, .. }, Response::read(Ok(Some(value)))) = (step, response) else {
         return Ok(());
     };
-    let Some((_, Step::write { .. }, _)) = case.steps().nth(violation.step) else {
-        return Err(violation);
-    };
-    let Some(cluster) = case.steps().find_map(|(_, step, _)| Cluster::created_by(step)) else {
-        return Err(violation);
-    };
 
-    let rule = match cluster.kind {
-        Kind::CP => "R4: a CP write needs `w` reachable nodes, and `acks` and `QuorumNotMet` count them.",
-        Kind::AP => "R6: an AP system accepts every write, and `acks` counts the reachable nodes.",
-        Kind::CA => "R8: a CA system refuses writes exactly while it is partitioned.",
-    };
-    Err(violation.rule(rule))
-}
-
-/// R5, R10: without a read quorum, a CP system answers weak reads from the reachable nodes and
-/// refuses strong reads.
-pub fn cp_minorities_serve_weak_reads_only(property: &mut PropertyRunner<Script>) -> Verdict {
-    let step = prop_oneof![2 => network_change(), 2 => any_write(), 3 => read_at(&LEVELS)];
-    let generated = history(overlapping_system(&[Kind::CP]), step);
-
-    let write_repairs_another_key = after_a_missed_write(put("y", 1));
-    let healing_repairs_nothing = after_a_missed_write(heal());
-
-    let mut fixed = sides_are_miscounted(Kind::CP, &get_strongly("x"));
-    fixed.extend([write_repairs_another_key, healing_repairs_nothing]);
-
-    let verdict = property.forall(generated, same_outcomes);
-    verdict.and_then(|| property.every(fixed, same_outcomes))
-}
-
-/// R6, R10: an AP system always answers from the reachable nodes, whatever the quorums and level.
-pub fn ap_always_answers(property: &mut PropertyRunner<Script>) -> Verdict {
-    let step = prop_oneof![network_change(), any_write(), read_at(&LEVELS)];
-    let generated = history(overlapping_system(&[Kind::AP]), step);
-
-    let mut fixed = sides_are_miscounted(Kind::AP, &get_strongly("x"));
-    for only_current_node in 1..=4 {
-        let read_asks_only_r_nodes = vec![
-            simulate(Kind::AP, 5, 1, 1),
-            put("x", 2),
-            isolate(only_current_node),
-            put("x", 1),
-            partition(vec![1, 2, 3, 4]),
-            get("x"),
-        ];
-        fixed.push(read_asks_only_r_nodes);
-    }
-
-    let verdict = property.forall(generated, same_responses);
-    verdict.and_then(|| property.every(fixed, same_responses))
-}
-
-/// R8, R10: a CA system refuses reads and writes during a partition, and works otherwise.
-pub fn ca_refuses_under_a_partition(property: &mut PropertyRunner<Script>) -> Verdict {
-    let step = prop_oneof![1 => network_change(), 1 => Just(heal()), 2 => any_write(), 2 => read_at(&LEVELS)];
-    let generated = history(overlapping_system(&[Kind::CA]), step);
-    let fixed = sides_are_miscounted(Kind::CA, &get("x"));
-
-    let verdict = property.cases(64).forall(generated, same_outcomes);
-    verdict.and_then(|| property.every(fixed, same_outcomes))
-}
-
-/// R3: with default quorums, only an AP system accepts a write on a side without a majority.
-pub fn only_ap_accepts_minority_writes_by_default(property: &mut PropertyRunner<Script>) -> Verdict {
-    let mut scripts = Vec::new();
-    for kind in KINDS {
-        for size in [2, 3, 4, 5, 12] {
-            let at_most_half = Vec::from_iter(1..=size / 2);
-            scripts.push(vec![
-                simulate_plain(kind, size),
-                put("x", 1),
-                get_strongly("x"),
-                partition(at_most_half),
-                put("x", 2),
-                heal(),
-                get_strongly("x"),
-            ]);
+    let mut known = Vec::new();
+    for write in model.writes(key) {
+        if write.period < model.period || model.are_connected(*node, write.node) {
+            known.push(write);
+        } else if write.value == *value {
+            return Err("no value from the other side of the partition".to_owned());
         }
     }
-    property.every(scripts, same_outcomes)
+    require(
+        may_result_from(value, &known),
+        "a value from an acknowledged write of this key",
+    )
+}
+
+/// Returns whether `value` is that of one of the `writes`, or may be a merge of conflicting writes.
+fn may_result_from(value: &[u8], writes: &[&Write]) -> bool {
+    let may_conflict = writes.windows(2).any(|pair| pair[0].node != pair[1].node);
+    may_conflict || writes.iter().any(|write| write.value == value)
+}
+
+/// R2: without a partition, and again after healing, CP and CA systems answer every request.
+pub fn connected_systems_answer(property: &mut PropertyRunner<Script>) -> Verdict {
+    let systems = prop_oneof![strong_cp_system(), default_system(Kind::CP), default_system(Kind::CA)];
+    let histories = history(systems, |n| write_or_read(n, &LEVELS));
+    property.forall(histories, obeys(answers_without_a_partition))
+}
+
+fn is_refusal(response: &Response) -> bool {
+    matches!(response, Response::write(Err(_)) | Response::read(Err(_)))
+}
+
+fn answers_without_a_partition(model: &Model, _: &Step, response: &Response) -> Result<(), String> {
+    require(
+        model.is_partitioned() || !is_refusal(response),
+        "Ok, because there is no partition",
+    )
+}
+
+/// R3: a CP system acknowledges no write without `w` reachable nodes.
+pub fn a_cp_write_needs_its_quorum(property: &mut PropertyRunner<Script>) -> Verdict {
+    let verdict = property.forall(history(any_cp_system(), any_write), obeys(writes_to_a_quorum));
+    require_storage(property, verdict, Kind::CP)
+}
+
+fn writes_to_a_quorum(model: &Model, step: &Step, response: &Response) -> Result<(), String> {
+    let (Step::write { node, .. }, Some(Quorums { w, .. })) = (step, model.quorums) else {
+        return Ok(());
+    };
+
+    let reachable = model.reachable(*node);
+    let expected = format!("an error, because w = {w} and the client reaches only {reachable}");
+    require(reachable >= w || is_refusal(response), expected)
+}
+
+/// R3: in a CP system with overlapping quorums, a `Linearizable` read returns the latest
+/// acknowledged write, or an error. If that write is on the other side, the read must fail.
+pub fn cp_reads_show_the_latest_write(property: &mut PropertyRunner<Script>) -> Verdict {
+    let systems = || prop_oneof![3 => strong_cp_system(), 1 => default_system(Kind::CP)];
+    let with_healing = history(systems(), |n| write_or_read(n, &[Level::Linearizable]));
+
+    // Whether a second partition replaces the first or adds to it, no read may be stale.
+    let with_shifting_sides = history(systems(), |n| {
+        prop_oneof![1 => any_partition(n), 3 => write_or_read(n, &[Level::Linearizable])].boxed()
+    });
+
+    let verdict = property.forall(
+        with_healing,
+        obeys(|model, step, response| {
+            reads_the_latest_write(model, step, response)?;
+            reads_its_own_side(model, step, response)
+        }),
+    );
+    let verdict = verdict.and_then(|| {
+        property
+            .cases(512)
+            .forall(with_shifting_sides, obeys(reads_the_latest_write))
+    });
+    require_storage(property, verdict, Kind::CP)
+}
+
+fn reads_the_latest_write(model: &Model, step: &Step, response: &Response) -> Result<(), String> {
+    let (Step::read { key, level, .. }, Response::read(Ok(value))) = (step, response) else {
+        return Ok(());
+    };
+    let has_weak_quorums = model
+        .quorums
+        .is_some_and(|Quorums { n, w, r }| w + r <= n || 2 * w <= n);
+    if has_weak_quorums || *level != Level::Linearizable {
+        return Ok(());
+    }
+
+    let latest = model.writes(key).last().map(|write| write.value.clone());
+    require(
+        *value == latest,
+        format!("the latest acknowledged write, {latest:?}, or an error"),
+    )
+}
+
+/// R4: an AP system with its default quorums answers writes and `Eventual` reads on both sides.
+pub fn ap_always_answers(property: &mut PropertyRunner<Script>) -> Verdict {
+    let histories = history(default_system(Kind::AP), |n| write_or_read(n, &[Level::Eventual]));
+    let verdict = property.forall(histories, obeys(answers));
+    require_storage(property, verdict, Kind::AP)
+}
+
+fn answers(_: &Model, _: &Step, response: &Response) -> Result<(), String> {
+    require(!is_refusal(response), "Ok, because an AP system stays available")
+}
+
+/// R5: after healing and a read through each node, all nodes of an AP system have the same value,
+/// which no later write has replaced.
+pub fn ap_converges_after_healing(property: &mut PropertyRunner<Script>) -> Verdict {
+    const MANY_KEYS: u8 = 100;
+
+    let histories = history(default_system(Kind::AP), any_write);
+    let generated = histories.prop_map(|script| after_each_healing(script, &[survey]));
+
+    let mut only_some_keys_are_repaired = vec![simulate_plain(Kind::AP, 3), partition(vec![2])];
+    only_some_keys_are_repaired.extend((0..MANY_KEYS).map(|key| write(2, key.to_string(), key)));
+    only_some_keys_are_repaired.push(heal());
+    only_some_keys_are_repaired.extend((0..MANY_KEYS).map(|key| survey(key.to_string())));
+
+    let verdict = property.forall(generated, obeys(converges));
+    let verdict =
+        verdict.and_then(|| property.every(shrink::if_short([only_some_keys_are_repaired]), obeys(converges)));
+    require_storage(property, verdict, Kind::AP)
+}
+
+fn converges(model: &Model, step: &Step, response: &Response) -> Result<(), String> {
+    let (Step::survey { key }, Response::survey(answers)) = (step, response) else {
+        return Ok(());
+    };
+    let writes = model.writes(key);
+    let is_healed = writes.iter().all(|write| write.period < model.period);
+
+    // `ap_always_answers` reports refusals.
+    let values = Vec::from_iter(answers.iter().flatten());
+    if !is_healed || values.is_empty() {
+        return Ok(());
+    }
+    require(
+        values.iter().all(|value| *value == values[0]),
+        "the same value on each node",
+    )?;
+
+    let Some(value) = values[0] else {
+        return require(writes.is_empty(), "a value, because a write was acknowledged");
+    };
+    for (index, write) in writes.iter().enumerate() {
+        let is_replaced = writes[index + 1..].iter().any(|later| replaces(later, write));
+        require(
+            write.value != *value || !is_replaced,
+            "a value that no later write has replaced",
+        )?;
+    }
+    require(
+        may_result_from(value, &writes),
+        "a value from an acknowledged write of this key",
+    )
+}
+
+/// Returns whether the node of the `later` write certainly knew of the `earlier` write.
+fn replaces(later: &Write, earlier: &Write) -> bool {
+    let is_from_the_same_place = later.node == earlier.node && later.period == earlier.period;
+    is_from_the_same_place || (earlier.is_settled && !later.is_settled)
+}
+
+/// R6: `consistent` is false while one side lacks a write, and true once the nodes have converged.
+pub fn consistent_compares_replicas_across_a_partition(property: &mut PropertyRunner<Script>) -> Verdict {
+    let histories = history(default_system(Kind::AP), |n| {
+        prop_oneof![any_write(n), any_key().prop_map(is_consistent)].boxed()
+    });
+    let generated = histories.prop_map(|script| after_each_healing(script, &[survey, is_consistent]));
+
+    let verdict = property.forall(generated, obeys(compares_all_nodes));
+    require_storage(property, verdict, Kind::AP)
+}
+
+fn compares_all_nodes(model: &Model, step: &Step, response: &Response) -> Result<(), String> {
+    let (Step::is_consistent { key }, Response::is_consistent(is_consistent)) = (step, response) else {
+        return Ok(());
+    };
+
+    match model.writes(key).last() {
+        None => require(*is_consistent, "true, because no node has the key"),
+        Some(last) if last.is_settled => require(*is_consistent, "true, because the partition has healed"),
+        Some(last) if model.is_partitioned() && last.period == model.period => {
+            require(!is_consistent, "false, because one side lacks the last write")
+        }
+        Some(_) => Ok(()),
+    }
+}
+
+/// R7: a CA system refuses writes during a partition, and its `Linearizable` reads are never stale.
+pub fn ca_refuses_under_a_partition(property: &mut PropertyRunner<Script>) -> Verdict {
+    let histories = history(default_system(Kind::CA), |n| write_or_read(n, &[Level::Linearizable]));
+    let verdict = property.forall(histories, obeys(needs_the_whole_network));
+    require_storage(property, verdict, Kind::CA)
+}
+
+fn needs_the_whole_network(model: &Model, step: &Step, response: &Response) -> Result<(), String> {
+    let is_written = *response == Response::write(Ok(()));
+    require(
+        !(is_written && model.is_partitioned()),
+        "an error, because there is a partition",
+    )?;
+    reads_the_latest_write(model, step, response)
 }

@@ -22,17 +22,6 @@ pub enum CapClassification {
     CA,
 }
 
-impl CapClassification {
-    /// Returns the two properties, in the order of the letters in the variant name.
-    pub fn properties(self) -> [CapProperty; 2] {
-        match self {
-            Self::CP => [CapProperty::Consistency, CapProperty::PartitionTolerance],
-            Self::AP => [CapProperty::Availability, CapProperty::PartitionTolerance],
-            Self::CA => [CapProperty::Consistency, CapProperty::Availability],
-        }
-    }
-}
-
 /// The PACELC trade-off: during a partition (P), availability (A) or consistency (C); else (E), low
 /// latency (L) or consistency (C).
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -14,7 +14,7 @@ pub struct QuorumConfig {
 impl QuorumConfig {
     /// Returns whether every read quorum overlaps every write quorum: `w + r > n`.
     pub fn is_strongly_consistent(&self) -> bool {
-        u64::from(self.w) + u64::from(self.r) > u64::from(self.n)
+        self.w + self.r > self.n
     }
 
     /// Creates a configuration in which reads and writes each need a majority.

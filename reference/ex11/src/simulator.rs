@@ -10,8 +10,6 @@ use crate::{CapClassification, CapError, ConsistencyLevel, PacelcBehavior, Quoru
 pub struct WriteResult {
     /// The assigned version, greater than that of any earlier write.
     pub version: u64,
-    /// The number of replicas that stored the value.
-    pub acks: u32,
 }
 
 /// The result of a successful read.
@@ -28,8 +26,6 @@ pub struct ReadResult {
 pub struct ConsistencyCheck {
     /// Whether all replicas have the same version.
     pub consistent: bool,
-    /// The version on each replica, or 0 where the key is absent.
-    pub versions: HashMap<String, u64>,
 }
 
 /// A replica's data: maps each key to `(version, value)`.
@@ -134,10 +130,7 @@ impl CapSimulator {
                 node.insert(key.to_owned(), (self.clock, value.clone()));
             }
         }
-        Ok(WriteResult {
-            version: self.clock,
-            acks: count(&side),
-        })
+        Ok(WriteResult { version: self.clock })
     }
 
     /// Returns the latest value of `key` among the nodes that the client can reach.
@@ -170,15 +163,9 @@ impl CapSimulator {
     /// Compares the version of `key` on all replicas, regardless of any partition.
     pub async fn check_consistency(&self, key: &str) -> ConsistencyCheck {
         let version = |node: &SimulatedNode| node.get(key).map_or(0, |(version, _)| *version);
-        let versions: HashMap<String, u64> = self
-            .nodes
-            .iter()
-            .map(|(name, node)| (name.clone(), version(node)))
-            .collect();
-        let distinct: BTreeSet<u64> = versions.values().copied().collect();
+        let distinct: BTreeSet<u64> = self.nodes.values().map(version).collect();
         ConsistencyCheck {
             consistent: distinct.len() <= 1,
-            versions,
         }
     }
 

@@ -26,18 +26,6 @@ pub enum CapClassification {
     CA,
 }
 
-impl CapClassification {
-    /// The two properties.
-    pub fn properties(self) -> [CapProperty; 2] {
-        use CapProperty::*;
-        match self {
-            Self::CP => [PartitionTolerance, Consistency],
-            Self::AP => [PartitionTolerance, Availability],
-            Self::CA => [Availability, Consistency],
-        }
-    }
-}
-
 /// PACELC.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum PacelcBehavior {
