@@ -85,7 +85,6 @@ mod alloc;
 mod caught;
 mod channel;
 pub mod collections;
-pub mod crash;
 mod debugging;
 pub mod network;
 pub mod os_error;

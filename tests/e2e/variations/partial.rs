@@ -278,7 +278,6 @@ fn a_missing_item_costs_exactly_these_checks() {
             &[
                 "spec/test_distribution_stats",
                 "hidden/coefficient_of_variation_matches_the_key_counts",
-                "hidden/deviation_is_zero_without_keys_or_a_second_node",
             ],
         ),
     ];

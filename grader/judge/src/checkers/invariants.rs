@@ -6,18 +6,17 @@
 //!
 //! ```
 //! use judge::Violation;
-//! use judge::invariants::{ElectionSafety, never_decreases};
+//! use judge::invariants::ElectionSafety;
 //!
 //! /// Checks the terms in which two nodes were seen to lead, one after the other.
 //! fn check([first, second]: [u64; 2]) -> Result<(), Violation> {
 //!     let mut elections = ElectionSafety::default();
 //!     elections.observe_leader(0, "n1", first)?;
-//!     elections.observe_leader(1, "n2", second)?;
-//!     never_decreases(1, "the cluster", "term", first, second)
+//!     elections.observe_leader(1, "n2", second)
 //! }
 //!
 //! assert!(check([1, 2]).is_ok());
-//! assert!(check([1, 1]).is_err() && check([2, 1]).is_err());
+//! assert!(check([1, 1]).is_err());
 //! ```
 
 use std::collections::BTreeMap;
@@ -47,26 +46,6 @@ impl ElectionSafety {
         );
         Ok(())
     }
-}
-
-/// Fails if a counter of `node` is lower `after` the step with the index `step` than `before`.
-/// `counter` is the counter's name in the message, such as Raft's "term" or "commit index".
-pub fn never_decreases(
-    step: usize,
-    node: &str,
-    counter: &str,
-    before: u64,
-    after: u64,
-) -> Result<(), Violation> {
-    ensure!(
-        before <= after,
-        Violation::new(
-            step,
-            format!("a {counter} that never decreases"),
-            format!("{node} goes back from {counter} {before} to {after}")
-        )
-    );
-    Ok(())
 }
 
 /// Checks Raft's invariant Log Matching: if two logs have a log entry with the same index and
@@ -129,19 +108,6 @@ mod tests {
                 3,
                 "at most one leader per term",
                 "n1 and n2 both lead term 1"
-            ))
-        );
-    }
-
-    #[test]
-    fn a_counter_may_stay_the_same() {
-        assert_eq!(never_decreases(0, "n1", "term", 2, 2), Ok(()));
-        assert_eq!(
-            never_decreases(0, "n1", "term", 2, 1),
-            Err(Violation::new(
-                0,
-                "a term that never decreases",
-                "n1 goes back from term 2 to 1"
             ))
         );
     }
