@@ -1,0 +1,2 @@
+pub mod crdt_lib;
+pub use crdt_lib::*;

@@ -1,0 +1,2 @@
+pub mod message_queues;
+pub use message_queues::*;

@@ -1,0 +1,2 @@
+pub mod distributed_tracing;
+pub use distributed_tracing::*;
