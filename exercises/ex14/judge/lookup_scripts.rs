@@ -36,9 +36,9 @@ fn failure_is_remembered() -> Vec<Step> {
     script
 }
 
-/// Returns lookups in which some of the closest nodes are dead. In the last script, the
-/// dead nodes hide live nodes that are not among the 20 closest.
-pub fn lookups_among_the_dead() -> [Vec<Step>; 5] {
+/// Returns lookups in which some of the closest nodes are dead. In the last script, live nodes
+/// drop out of the 20 closest candidates before the dead nodes are known to be dead.
+pub fn lookups_among_the_dead() -> [Vec<Step>; 6] {
     /// The number of dead nodes, which is that of the first requests.
     const ALPHA: usize = 3;
 
@@ -54,6 +54,13 @@ pub fn lookups_among_the_dead() -> [Vec<Step>; 5] {
     let only_dead_contacts_are_special = introduce_mutually(caller, dead);
     let failed_first_round_ends_the_lookup = introduce_mutually(caller, &nodes[..2 * ALPHA]);
     let short_result_is_special = introduce_mutually(caller, &nodes[..K - 1]);
+    // The caller learns of 21 nodes, but only after a request has failed. A list that is cut to 20
+    // candidates thus has room for all live nodes.
+    let failed_candidates_keep_their_place = [
+        introduce_mutually(caller, &nodes[..=ALPHA]),
+        introduce_mutually(live[0], &live[1..=K - ALPHA]),
+    ]
+    .concat();
     // A response names the dead nodes, which push live ones out of the 20 closest.
     let displaced_candidates_are_forgotten = [
         introduce_mutually(caller, &live[..K]),
@@ -65,6 +72,7 @@ pub fn lookups_among_the_dead() -> [Vec<Step>; 5] {
         kill_and_find(only_dead_contacts_are_special),
         kill_and_find(failed_first_round_ends_the_lookup),
         kill_and_find(short_result_is_special),
+        kill_and_find(failed_candidates_keep_their_place),
         failure_is_remembered(),
         kill_and_find(displaced_candidates_are_forgotten),
     ]
