@@ -1,15 +1,36 @@
 //! The first `RaftBased` election of a cluster. The messages are opaque, so a submission may add
-//! its own messages and terms. All candidates start at once, and so stand in the same term.
+//! its own messages and terms. Without a timer, only a later term can settle a split vote, so
+//! one leader may succeed another.
+
+use std::collections::BTreeSet;
 
 use ex15_protocol::{Algorithm, Crash, Script, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, shrink};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure, shrink};
 use proptest::{prelude::*, sample::subsequence};
 
 use crate::judge::distinct_ids;
 use crate::judge::elections::{Election, elections};
 use crate::judge::progress::elects_a_leader;
 
-/// R5: of several candidates that start at once, at most one wins.
+/// Requires that the nodes end up naming at most one of the winners. The winner of a later term
+/// replaces the earlier winner everywhere, whereas two winners of one term divide the nodes.
+fn leaves_at_most_one_leader(election: &Election) -> Result<(), Violation> {
+    let leaders = &election.outcome.leaders;
+    let followed_winners: BTreeSet<u64> = leaders
+        .iter()
+        .filter_map(|(_, leader)| *leader)
+        .filter(|leader| election.outcome.winners.contains(leader))
+        .collect();
+
+    let actual = format!("leader() by node: {leaders:?}");
+    ensure!(
+        followed_winners.len() <= 1,
+        Violation::new(election.at, "at most one leader in the end", actual)
+    );
+    Ok(())
+}
+
+/// R5: of several candidates that start at once, at most one is anybody's leader in the end.
 pub fn majority_elects_at_most_one_leader(property: &mut PropertyRunner<Script>) -> Verdict {
     let parts =
         distinct_ids(0..40, 3..8).prop_flat_map(|ids| (subsequence(ids.clone(), 2..=3), Just(ids), any::<u16>()));
@@ -20,9 +41,7 @@ pub fn majority_elects_at_most_one_leader(property: &mut PropertyRunner<Script>)
     let sole_candidacy = [cluster(Algorithm::RaftBased, vec![1, 2, 3]), elect(vec![3], 0)];
     let verdict = property.tolerating_panics(&[sole_candidacy], |property| {
         property.cases(256).forall(scripts, |case| {
-            elections(case)
-                .iter()
-                .try_for_each(Election::require_at_most_one_winner)
+            elections(case).iter().try_for_each(leaves_at_most_one_leader)
         })
     });
     property.require_progress(verdict, elects_a_leader())
