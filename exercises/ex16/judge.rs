@@ -13,7 +13,7 @@ use judge::{Progress, PropertyRunner, Verdict, matches_reference, shrink};
 
 judge::main!(crate::driver::Driver);
 
-/// R9: a file that does not exist cannot be compiled, but a valid file can.
+/// R10: a file that does not exist cannot be compiled, but a valid file can.
 fn compile_protos_fails_on_a_missing_file(property: &mut PropertyRunner<Script>) -> Verdict {
     let missing_file = vec![compile_missing("proto/missing.proto".to_owned())];
     let verdict = property.every(shrink::by_steps([missing_file]), matches_reference);

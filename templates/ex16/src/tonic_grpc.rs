@@ -290,17 +290,17 @@ impl UserServiceClient {
     }
 }
 
+// Optional extensions: you may leave or delete everything below.
+
 /// The work of a `build.rs`: reading service definitions.
 pub mod build {
     use std::io;
 
-    /// Reads a file (R9).
+    /// Reads a file (extension).
     pub fn compile_protos(path: &str) -> Result<(), io::Error> {
         todo!("compile_protos {path}")
     }
 }
-
-// Optional extensions: you may leave or delete everything below.
 
 impl MetadataMap {
     /// Adds a value to a key (extension).
