@@ -58,6 +58,17 @@ impl Driver {
     }
 }
 
+/// The fallback for an instance without the text's field `acceptors`. The compiler prefers the
+/// inherent method from `shims.rs`, which exists only if it compiles.
+#[allow(dead_code, reason = "only one of the two methods applies to a submission")]
+trait WithoutAcceptors {
+    fn acceptor_for_checks(&mut self, _index: usize) -> Option<&mut Acceptor> {
+        None
+    }
+}
+
+impl WithoutAcceptors for PaxosInstance {}
+
 impl Paxos for Driver {
     fn cluster(&mut self, acceptors: usize) {
         self.cluster = Some(Cluster::new(cluster_size(acceptors)));
@@ -152,6 +163,14 @@ impl Paxos for Driver {
 
     fn instance(&mut self, proposer: u64, acceptors: usize, learners: usize) {
         self.instance = Some(PaxosInstance::new(proposer, acceptors, learners));
+    }
+
+    fn rival(&mut self, acceptor: RoleIndex, number: Number) -> Option<Vote> {
+        let acceptor = self.instance.as_mut()?.acceptor_for_checks(acceptor)?;
+        let (number, value) = decode::proposal(proposal_under(number));
+
+        acceptor.receive_prepare(number);
+        Some(encode::vote(&acceptor.receive_accept(number, value)))
     }
 
     fn fail(&mut self, acceptor: RoleIndex) {

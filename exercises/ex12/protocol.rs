@@ -240,6 +240,13 @@ runner::protocol! {
 
         /// Creates the instance.
         fn instance(proposer: u64, acceptors: usize, learners: usize) => "let mut instance = PaxosInstance::new({proposer}, {acceptors}, {learners});";
+        /// Hands both phases of another proposer's [proposal under](proposal_under) `number` to an
+        /// acceptor of the instance. Returns `None` if the acceptor is not accessible.
+        fn rival(acceptor: RoleIndex, number: Number) -> Option<Vote> => {
+            let value = lines::value(proposal_under(*number).value_id);
+            let target = format!("instance.acceptors[{acceptor}]");
+            format!("{{ let n = {number}; {target}.receive_prepare(n); {target}.receive_accept(n, {value}) }}")
+        };
         /// Stops an acceptor of the instance.
         fn fail(acceptor: RoleIndex) => "instance.fail_acceptor({acceptor});";
         /// Proposes a value to the instance.

@@ -2,9 +2,9 @@
 
 use std::ops::RangeInclusive;
 
-use ex12_protocol::{EMPTY, Script, Step, steps::*};
+use ex12_protocol::{EMPTY, Number, Script, Step, steps::*};
 use judge::{PropertyRunner, Verdict};
-use proptest::{collection::vec, prelude::*};
+use proptest::{collection::vec, prelude::*, sample::subsequence};
 
 use crate::judge::histories::{acceptor_subsets, bare_majority, role_ids};
 use crate::judge::model::instance::{Rule, obeys};
@@ -16,11 +16,14 @@ pub fn propose_succeeds_with_a_majority(property: &mut PropertyRunner<Script>) -
     property.cases(128).forall(scripts, obeys(Rule::Termination))
 }
 
-/// R7: the chosen value was proposed, and later proposals never return another value.
+/// R7: the chosen value was proposed, and later proposals never return another value, even if
+/// another proposer got the value chosen.
 pub fn chosen_value_never_changes(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (1..=5_usize).prop_flat_map(|total| proposals_between(total, 0..=total - 1));
 
-    let verdict = property.forall(scripts, obeys(Rule::Agreement));
+    let scripts = prop_oneof![scripts, (3..=7_usize).prop_flat_map(proposal_after_rivals)];
+
+    let verdict = property.cases(512).forall(scripts, obeys(Rule::Agreement));
     property.require_progress(verdict, progress::instance_chooses())
 }
 
@@ -62,4 +65,29 @@ fn proposals_between(total: usize, failure_counts: RangeInclusive<usize>) -> imp
 
     (instances(total), calls.prop_shuffle(), proposals())
         .prop_map(|(creation, calls, last_proposal)| [vec![creation], calls, vec![last_proposal]].concat())
+}
+
+/// Generates a proposal to an instance whose acceptors have heard two other proposers. A minority
+/// has accepted the lower number, and a majority the higher number. Some acceptors then fail.
+fn proposal_after_rivals(total: usize) -> impl Strategy<Value = Vec<Step>> {
+    // Rivals use round 0 and lower IDs, so the instance is never refused, whatever its first round.
+    const OWN_ID: u64 = 7;
+
+    let quorum = bare_majority(total);
+    let rival_ids = subsequence(Vec::from_iter(1..OWN_ID), 2);
+    let acceptors = acceptor_subsets(total, quorum..=total).prop_shuffle();
+    let parts = (rival_ids, acceptors, failures(total, 0..=total - quorum), proposals());
+
+    parts.prop_map(move |(rival_ids, acceptors, failures, proposal)| {
+        let (majority, minority) = acceptors.split_at(quorum);
+
+        let mut script = vec![instance(OWN_ID, total, 1)];
+        for (proposer, reached) in rival_ids.into_iter().zip([minority, majority]) {
+            let number = Number { round: 0, proposer };
+            script.extend(reached.iter().map(|&acceptor| rival(acceptor, number)));
+        }
+        script.extend(failures);
+        script.push(proposal);
+        script
+    })
 }

@@ -1,11 +1,11 @@
 //! The model of a `PaxosInstance`.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
-use ex12_protocol::{Decision, Response, Script, Step, ValueId};
+use ex12_protocol::{Decision, Proposal, Response, RoleIndex, Script, Step, ValueId, Vote, proposal_under};
 use judge::{Case, Violation};
 
-use super::Acceptors;
+use super::{Acceptors, is_majority};
 
 /// The rule that a check enforces.
 #[derive(Clone, Copy)]
@@ -40,6 +40,9 @@ fn check_script(case: &Case<'_, Script>, rule: Rule) -> Result<(), Violation> {
     let mut model = Model::new(total);
     for (at, step, response) in steps {
         match (step, response) {
+            (&Step::rival { acceptor, number }, Response::rival(Some(Vote::Accepted(_)))) => {
+                model.accept_from_rival(acceptor, proposal_under(number));
+            }
             (&Step::fail { acceptor }, _) => model.acceptors.stop(acceptor),
             (&Step::propose { value_id }, &Response::propose(decision)) => {
                 model.proposed.insert(value_id);
@@ -60,6 +63,8 @@ struct Model {
     acceptors: Acceptors,
     chosen: Option<ValueId>,
     proposed: BTreeSet<ValueId>,
+    /// The proposal of another proposer that each acceptor has accepted.
+    from_rivals: BTreeMap<RoleIndex, Proposal>,
 }
 
 impl Model {
@@ -68,7 +73,19 @@ impl Model {
             acceptors: Acceptors::new(total),
             chosen: None,
             proposed: BTreeSet::new(),
+            from_rivals: BTreeMap::new(),
         }
+    }
+
+    /// Records an acceptance that precedes the instance's own proposals. The highest proposal is
+    /// chosen if a majority holds it.
+    fn accept_from_rival(&mut self, acceptor: RoleIndex, proposal: Proposal) {
+        self.proposed.insert(proposal.value_id);
+        self.from_rivals.insert(acceptor, proposal);
+
+        let highest = self.from_rivals.values().copied().fold(proposal, Ord::max);
+        let holders = self.from_rivals.values().filter(|&&held| held == highest).count();
+        self.chosen = is_majority(holders, self.acceptors.total).then_some(highest.value_id);
     }
 
     /// Returns whether `rule` allows `decision` as the answer to a proposal.
