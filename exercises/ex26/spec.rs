@@ -113,3 +113,11 @@ fn test_vector_comparison() {
     clock2.receive(&sent);
     assert_eq!(clock1.compare(&clock2), VectorComparison::HappenedBefore);
 }
+
+/// R12: timestamps are ordered by their time, and then by their node.
+#[test]
+fn test_timestamp_order() {
+    let stamp = |time, node_id| LamportTimestamp { time, node_id };
+    assert!(stamp(1, 9) < stamp(2, 1), "the time must decide first");
+    assert!(stamp(2, 1) < stamp(2, 2), "the node must break a tie");
+}

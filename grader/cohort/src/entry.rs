@@ -248,7 +248,7 @@ fn status_of(card: &Scorecard) -> (Status, String) {
     if let Some(exercise) = card.exercises.iter().find(|it| it.awaits_completion()) {
         let reason = format!(
             "{} lacks the declarations of its completion, so the mark is a range; ask for a new \
-             upload, or make the lower bound final with `rescore --apply --require-completions`",
+             upload, or give `rescore` the option `--require-completions` to make the lower bound final",
             exercise.id
         );
         return (Status::Provisional, reason);

@@ -215,7 +215,7 @@ proptest! {
                 checks.push(record(id, verdict));
             }
             let result = subject.with(RunResults::Graded { checks, findings: vec![] });
-            let exercise = super::exercise::score(&result, None);
+            let exercise = super::exercise::score(&result, &CourseRules::default(), None);
 
             let verdict_of = |other: &_| if other == id { verdict.unwrap_or(Verdict::NotRun) } else { Verdict::Passed };
             let mut earned = Exact::ZERO;

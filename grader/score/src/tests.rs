@@ -517,7 +517,11 @@ fn a_voided_check_neither_counts_nor_caps() {
             .void(void.collect())?;
         let failed = [("spec/a", Verdict::Failed), ("spec/b", Verdict::Failed)];
         let result = subject.graded(Verdict::Passed, &failed, Vec::new());
-        Some(super::exercise::score(&result, None).percentage.number())
+        Some(
+            super::exercise::score(&result, &CourseRules::default(), None)
+                .percentage
+                .number(),
+        )
     };
     assert_eq!(mark(&[]), Some(60.0));
     assert_eq!(mark(&["spec/a"]), Some(85.0));

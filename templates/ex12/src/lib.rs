@@ -149,7 +149,9 @@ pub enum ConsensusResult {
 }
 
 /// A Paxos instance: one decision.
-pub struct PaxosInstance {}
+pub struct PaxosInstance {
+    acceptors: Vec<Acceptor>,
+}
 
 impl PaxosInstance {
     /// Creates an undecided instance.

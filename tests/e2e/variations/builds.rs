@@ -51,7 +51,11 @@ fn verdicts<'a>(card: &'a Value, kind: &str) -> Vec<&'a str> {
 
 #[test]
 fn debug_assertions_apply_to_checks_but_not_to_budgets() {
-    let card = grade_with("debug_assert!(std::hint::black_box(false));", "");
+    // Only Lamport timestamps and the budget's largest vectors break the assertions. A budget would
+    // earn nothing if the checks of vector clocks failed too.
+    let statement = r#"debug_assert!(!format!("{received:?}").contains("time"));
+        debug_assert!(format!("{received:?}").matches(':').count() != 384);"#;
+    let card = grade_with(statement, "");
     assert!(verdicts(&card, "spec/").contains(&"failed"));
     assert!(
         verdicts(&card, "hidden/")

@@ -22,7 +22,7 @@ fn grade_with(dependency: &str, code: &str) -> Value {
 }
 
 #[test]
-fn only_violations_and_warnings_cost_points() {
+fn only_violations_cost_points() {
     let renamed = "json = { package = 'serde_json', version = '0.9' }\nunused = '1'";
     for (dependency, code, state, rule, penalties) in [
         (
@@ -44,7 +44,7 @@ fn only_violations_and_warnings_cost_points() {
             "#[deny(warnings)] fn spare() {}",
             "graded",
             Some("dead_code"),
-            1,
+            0,
         ),
         ("", "unsafe fn _f() {}", "refused", Some("unsafe-code"), 0),
     ] {

@@ -190,7 +190,20 @@ fn the_reference_sees_no_more_files_than_the_submission() {
         }
     }
     fs::write(&path, card.to_string()).unwrap();
-    let replay = "replay card.json --check compile_protos_fails_on_a_missing_file";
+
+    // The check belongs to an extension.
+    let rubrics = student.0.path().join("rubrics");
+    let settings =
+        fs::read_to_string(crate::support::repository().join("rubrics/course.toml")).unwrap();
+    fs::create_dir(&rubrics).unwrap();
+    fs::write(
+        rubrics.join("course.toml"),
+        format!("extensions = true\n{settings}"),
+    )
+    .unwrap();
+
+    let replay =
+        "replay card.json --rubrics rubrics --check compile_protos_fails_on_a_missing_file";
     let unconfined = student
         .run(&format!("{replay} --sandbox off"))
         .expect(0)

@@ -1,0 +1,58 @@
+//! The rules that keep the built-in course true to its text. See docs/course.md.
+
+use std::fs;
+
+use moulinette_course::catalog::{Catalog, Package};
+
+use crate::support::{checkout, repository};
+
+fn packages() -> impl Iterator<Item = Package> {
+    let catalog = Catalog::read_with_extensions(checkout(), &[]).expect("the course is valid");
+    catalog.packages.into_values()
+}
+
+fn read(path: &str) -> String {
+    fs::read_to_string(repository().join(path)).unwrap_or_else(|error| panic!("{path}: {error}"))
+}
+
+fn without_layout(text: &str) -> String {
+    text.split_whitespace().collect()
+}
+
+#[test]
+fn every_requirement_names_its_source() {
+    for Package { exercise, .. } in packages() {
+        let settings = read(&format!("exercises/{}/exercise.toml", exercise.id));
+        for paragraph in settings.split("\n\n") {
+            if let Some((comment, _)) = paragraph.split_once("[[requirement]]") {
+                assert!(comment.contains("# Source"), "{}: {paragraph}", exercise.id);
+            }
+        }
+    }
+}
+
+#[test]
+fn every_exercise_has_a_budget_without_its_extensions() {
+    for mut package in packages() {
+        package.drop_extensions(checkout()).unwrap();
+        assert_ne!(package.exercise.budgets, [], "{}", package.exercise.id);
+    }
+}
+
+#[test]
+fn the_manual_and_the_statements_have_the_current_completions() {
+    let page = without_layout(&read("docs/errata.md"));
+    for Package { exercise, .. } in packages() {
+        let id = exercise.id;
+        let Some(completion) = exercise.completion else {
+            continue;
+        };
+
+        let wording = format!("{}{}", completion.text.base(), completion.declarations);
+        let is_current = page.contains(&without_layout(&wording));
+        assert!(is_current, "copy the completion of {id} to docs/errata.md");
+
+        let statement = read(&format!("exercises/{id}/statement.md"));
+        assert!(statement.contains("{{completion}}"), "{id}");
+    }
+}
