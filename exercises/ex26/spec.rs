@@ -1,6 +1,6 @@
 //! The public checks: what the statement says, in examples that a student can read and run.
 
-use ex26::{LamportClock, NTPClient, PhysicalClock, VectorClock, VectorComparison};
+use ex26::{LamportClock, LamportTimestamp, NTPClient, PhysicalClock, VectorClock, VectorComparison};
 use std::time::{Duration, Instant, SystemTime};
 
 /// R1: the current time has almost no skew.

@@ -1,0 +1,2 @@
+pub mod tonic_grpc;
+pub use tonic_grpc::*;
