@@ -87,7 +87,11 @@ fn test_pbft_phases() {
 
     // Sequence numbers may start at 1 or at 0.
     let completes = |seq| run_phases(seq, &[1, 0, 2, 3]) == (true, 1);
-    assert!(completes(1) || completes(0), "expected a Commit and one execution");
+    assert!(
+        completes(1) || completes(0),
+        "expected a Commit and one execution (if you verify digests, use SHA-256 or export your hash \
+         as `pub fn digest(request: &[u8]) -> [u8; 32]`)"
+    );
 }
 
 /// R7: `message_complexity` says that PBFT is quadratic.

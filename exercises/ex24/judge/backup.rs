@@ -13,8 +13,11 @@ use crate::judge::messages::{BACKUP, FIRST, FOUR, Group, PRIMARY, Proposal, SEVE
 /// digest.
 pub fn valid_pre_prepare_is_answered_with_prepare(property: &mut PropertyRunner<Script>) -> Verdict {
     let first = first_proposal(property);
-    check_honest_runs(property, first, |case| {
-        votes_for_each_proposal(case, BackupResponse::Prepare)
+    let verdict = property.require_progress(Verdict::Passed, prepares(first));
+    verdict.and_then(|| {
+        check_honest_runs(property, first, |case| {
+            votes_for_each_proposal(case, BackupResponse::Prepare)
+        })
     })
 }
 
@@ -130,7 +133,8 @@ fn prepares(proposal: Proposal) -> Progress<'static, Script> {
     let is_answer = |response: &Response| matches!(response, Response::pre_prepare(Some(_)));
     Progress::new(
         &[proposal.on_pre_prepare()],
-        "a valid PrePrepare gets no response",
+        "a valid PrePrepare gets no response (if you verify digests, use SHA-256 or export your hash \
+         as `pub fn digest(request: &[u8]) -> [u8; 32]`)",
         is_answer,
     )
 }
