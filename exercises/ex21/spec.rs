@@ -38,8 +38,21 @@ async fn three_nodes() -> LeaderlessCluster {
 #[test]
 fn test_completion_is_declared() {
     let _never_called = async |single: &SingleLeaderCluster, leaderless: &LeaderlessCluster| {
-        single.add_node(replica("a")).await;
-        leaderless.add_node(quorum_node("a")).await;
+        let replica = ReplicaNode {
+            id: "a".into(),
+            data: Arc::default(),
+            is_leader: false,
+            replication_lag: 0,
+        };
+        single.add_node(replica).await;
+
+        let node = QuorumNode {
+            id: "a".into(),
+            data: Arc::default(),
+            available: true,
+            hints: Arc::default(),
+        };
+        leaderless.add_node(node).await;
         leaderless.set_available("a", false).await;
     };
 }

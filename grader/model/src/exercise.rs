@@ -241,6 +241,12 @@ impl Module {
 }
 
 impl Exercise {
+    /// Returns the name that the entry file has as a module, such as `crdt` for `src/crdt.rs`.
+    pub fn entry_module(&self) -> &str {
+        let file_name = self.entry.rsplit('/').next().unwrap_or_default();
+        file_name.trim_end_matches(".rs")
+    }
+
     /// Whether any of the requirements with these `ids` is an extension.
     pub fn has_extension_among(&self, ids: &[String]) -> bool {
         let mut requirements = self.requirements.iter();

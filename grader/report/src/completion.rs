@@ -5,22 +5,29 @@ use moulinette_model::language::unwrap_lines;
 use moulinette_model::locale::tr;
 use moulinette_score::scorecard::{ExerciseScore, MissingCompletion};
 
-use super::page::{PLAIN, Page};
+use super::page::{PLAIN, Page, WARNING};
 use super::{escape, markup};
 
 /// Writes the explanation and the declarations of a missing completion to a terminal report.
 pub(crate) fn write(page: &mut Page, completion: &MissingCompletion) {
-    for paragraph in completion.text.split("\n\n") {
+    // Each item of a list becomes a paragraph.
+    let text = completion.text.replace("\n- ", "\n\n- ");
+    for paragraph in text.split("\n\n") {
         page.text(2, PLAIN, &unwrap_lines(paragraph));
     }
 
     for line in escape::lines(&completion.declarations) {
-        if line.starts_with("```") {
+        if line.is_empty() || line.starts_with("```") {
             page.blank();
         } else {
             page.code(4, PLAIN, &line);
         }
     }
+    page.text(2, WARNING, &describe_cause(completion));
+}
+
+fn describe_cause(completion: &MissingCompletion) -> String {
+    tr!("completion-cause", cause = completion.cause)
 }
 
 /// Returns the missing completion of `exercise` as Markdown, or nothing if no completion is missing.
@@ -36,7 +43,8 @@ pub(crate) fn markdown(exercise: &ExerciseScore) -> String {
     );
     let text = completion.text.trim();
     let declarations = completion.declarations.trim();
-    format!("**{heading}**\n\n{text}\n\n{declarations}\n")
+    let cause = escape::markdown_prose(&describe_cause(completion));
+    format!("**{heading}**\n\n{text}\n\n{declarations}\n\n{cause}\n")
 }
 
 /// Returns the missing completion of `exercise` as HTML, or nothing if no completion is missing.

@@ -8,7 +8,7 @@ use moulinette_model::points::Points;
 use moulinette_model::scale::Scale;
 use moulinette_score::scorecard::{Score, Scorecard, State};
 
-use super::{escape, gates, hand_marks, view};
+use super::{completion, escape, gates, hand_marks, view};
 
 /// Maximum number of ignored folders that are named.
 const MAX_IGNORED: usize = 10;
@@ -116,11 +116,16 @@ pub(crate) fn ungraded(card: &Scorecard) -> Vec<String> {
 
 /// Returns the messages about the grading as a whole, which every format must show.
 pub(crate) fn notices(card: &Scorecard) -> Vec<String> {
-    list_notices(card, hand_marks::lines(card))
+    let mut lines = list_notices(card, hand_marks::lines(card));
+    for exercise in &card.exercises {
+        let declarations = completion::markdown(exercise);
+        lines.extend(declarations.lines().map(str::to_owned));
+    }
+    lines
 }
 
-/// Returns the messages about the grading as a whole ([`notices`]) without the hand marks, for a
-/// format that shows hand marks in a section of their own.
+/// Returns the messages about the grading as a whole ([`notices`]) without the hand marks and the
+/// missing completions, for a format that shows those in sections of their own.
 pub(crate) fn general_notices(card: &Scorecard) -> Vec<String> {
     list_notices(card, Vec::new())
 }

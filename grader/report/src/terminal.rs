@@ -8,7 +8,7 @@ use moulinette_score::scorecard::{ExerciseScore, Scorecard, State};
 
 use super::failures::{self, Failure};
 use super::page::{self, BOLD, DIM, FAILED, PASSED, PLAIN, Page, WARNING};
-use super::{Options, completion, gates, hand_marks, overall, view};
+use super::{Options, gates, hand_marks, overall, view};
 
 mod first_fix;
 
@@ -78,8 +78,9 @@ fn write_fixes(page: &mut Page, card: &Scorecard, exercises: &[&ExerciseScore]) 
         let problem = heading(exercise, &failures);
         let title = tr!("labelled", label = exercise.id, text = problem);
         page.excerpt(0, BOLD, &title, 2);
-        if let Some(missing) = &exercise.missing_completion {
-            completion::write(page, missing);
+        if exercise.missing_completion.is_some() {
+            write_first_fix(page, card, exercise, &failures);
+            page.blank();
             continue;
         }
         if let Some(cap) = view::cap(exercise) {

@@ -15,17 +15,25 @@ use moulinette_model::verdict::Verdict;
 /// Returns the exercise's completion, if the submission lacks it.
 pub(crate) fn find_missing(result: &ExerciseResult<'_>) -> Option<MissingCompletion> {
     let completion = result.exercise.completion.as_ref()?;
-    let is_missing = match &result.results {
-        RunResults::Graded { checks, .. } => checks.iter().any(|check| {
-            result.exercise.is_completion_check(&check.id) && check.verdict == Verdict::NotCompiled
-        }),
-        RunResults::BuildFailed { errors, .. } => {
-            errors.iter().any(|error| contradicts(error, completion))
+    let cause = match &result.results {
+        RunResults::Graded { checks, .. } => {
+            let mut uncompiled = checks
+                .iter()
+                .filter(|it| it.verdict == Verdict::NotCompiled);
+            let check = uncompiled.find(|it| result.exercise.is_completion_check(&it.id))?;
+            check.detail.clone()
         }
-        RunResults::Missing | RunResults::Unfinished { .. } | RunResults::Refused { .. } => false,
+        RunResults::BuildFailed { errors, .. } => {
+            let error = errors.iter().find(|it| contradicts(it, completion))?;
+            format!("{}: {}", error.file, error.message)
+        }
+        RunResults::Missing | RunResults::Unfinished { .. } | RunResults::Refused { .. } => {
+            return None;
+        }
     };
 
-    is_missing.then(|| MissingCompletion {
+    Some(MissingCompletion {
+        cause,
         text: completion.text.base().to_owned(),
         text_translations: completion.text.translations(),
         declarations: completion.declarations.clone(),

@@ -3,7 +3,7 @@
 //! A gate fails only if it would fail however the inconclusive checks turn out. It is met only if
 //! it would be met however they turn out. Otherwise it is undecided.
 //!
-//! A missing completion leaves no gate undecided, so that deleting a stub gains nothing.
+//! A missing completion alone leaves no gate undecided, so that deleting a stub gains nothing.
 
 use crate::scorecard::{ExerciseScore, Scorecard, State};
 use moulinette_model::gate::{Gate, GateCause, GateOutcome, GateResult};

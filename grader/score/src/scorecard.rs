@@ -234,6 +234,8 @@ pub struct MissingCompletion {
     pub text_translations: Translations,
     /// The declarations, as code blocks of Markdown.
     pub declarations: String,
+    /// The error that shows the completion to be missing.
+    pub cause: String,
 }
 
 /// The cap on an exercise whose critical checks did not all pass.

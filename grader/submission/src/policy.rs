@@ -7,13 +7,14 @@
 //! has listed the files that are part of the library.
 
 use super::cfg::Cfg;
+use super::rewrite;
 use super::sources::{Sources, note};
 use super::student_manifest::{self, StudentManifest};
 use super::targets::Targets;
 use super::tokens::{Tokens, has_any_word, with_lexer};
 use moulinette_model::exercise::{Exercise, Module};
 use moulinette_model::locale::msg;
-use moulinette_model::verdict::Finding;
+use moulinette_model::verdict::{Finding, MISPLACED_ENTRY};
 
 mod paths;
 pub mod rules;
@@ -120,8 +121,8 @@ pub fn scan(mut sources: Sources, exercise: &Exercise) -> Admission {
     if let Some(entry) = &targets.entry
         && *entry != exercise.entry
     {
-        let message = msg!("files-renamed-entry", entry = exercise.entry.as_str());
-        sources.findings.push(note("entry-renamed", entry, message));
+        let finding = describe_other_root(&sources, entry, exercise);
+        sources.findings.extend(finding);
     }
 
     Admission::Admitted(Admitted {
@@ -130,6 +131,24 @@ pub fn scan(mut sources: Sources, exercise: &Exercise) -> Admission {
         targets: Box::new(targets),
         exercise: Box::new(exercise.clone()),
     })
+}
+
+/// Returns a note on a crate `root` other than the exercise's entry file, unless that root declares
+/// the entry file as a module.
+fn describe_other_root(sources: &Sources, root: &str, exercise: &Exercise) -> Option<Finding> {
+    let entry = exercise.entry.as_str();
+    let module = exercise.entry_module();
+    if rewrite::declares_module(&sources.files[root], module) {
+        return None;
+    }
+
+    let is_entry_left_out = root == "src/lib.rs" && sources.files.contains_key(entry);
+    if is_entry_left_out {
+        let message = msg!("files-undeclared-entry", entry = entry, module = module);
+        return Some(note(MISPLACED_ENTRY, root, message));
+    }
+    let message = msg!("files-renamed-entry", entry = entry);
+    Some(note("entry-renamed", root, message))
 }
 
 #[cfg(test)]

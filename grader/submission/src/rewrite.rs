@@ -86,22 +86,15 @@ fn apply_edits(text: &str, edits: Vec<Edit>) -> String {
     edited + &text[copied..]
 }
 
-/// Returns the crate root `text` with a last line that exports the public items of `module`.
-/// Returns `text` unchanged unless it has the item `mod module;`.
-pub fn export_module(text: &str, module: &str) -> String {
-    let is_declared = with_lexer(|| {
+/// Returns whether the file `text` has the item `mod module;` at its top level.
+pub fn declares_module(text: &str, module: &str) -> bool {
+    with_lexer(|| {
         let tokens = Tokens::read(text);
         tokens.siblings(0).any(|at| {
             let names_module = tokens.word(at + 1) == Some(module);
             tokens.keyword(at) == Some("mod") && names_module && tokens.punct(at + 2, ';')
         })
-    });
-
-    if is_declared {
-        format!("{text}\n#[allow(warnings)] pub use self::{module}::*;\n")
-    } else {
-        text.to_owned()
-    }
+    })
 }
 
 /// Renames the macros for item-level assembly, so that any use of them fails to compile.

@@ -23,7 +23,7 @@ pub(super) fn of_class(state: &ClassState) -> Values {
     values.insert("compiler".to_owned(), settings.toolchain.clone());
     values.insert("version of moulinette".to_owned(), settings.grader.clone());
     if state.requires_completions {
-        values.insert("completions".to_owned(), "required".to_owned());
+        values.insert("marks without a completion".to_owned(), "final".to_owned());
     }
     if let Some(name) = &state.assignment {
         values.insert("assignment".to_owned(), name.clone());

@@ -71,24 +71,28 @@ pub(super) fn insert(
             && let Some(cause) = incompatible_version(admitted, dependency, kit)
             && code.any(|word| word == &*dependency.name)
         {
-            explained.insert(explained.len().min(1), cause);
+            insert_after_first(&mut explained, cause);
         }
     }
 
     if let Some(cause) = edited_proto_file(admitted) {
-        explained.insert(explained.len().min(1), cause);
+        insert_after_first(&mut explained, cause);
     }
     explained
 }
 
-/// Returns an explanation if a `.proto` file differs from the starter's file in more than its
+fn insert_after_first(errors: &mut Vec<CompileError>, cause: CompileError) {
+    let position = errors.len().min(1);
+    errors.insert(position, cause);
+}
+
+/// Returns an explanation if a `.proto` file of the starter is missing, or differs in more than its
 /// comments and layout.
 fn edited_proto_file(admitted: &Admitted) -> Option<CompileError> {
     for (path, original) in admitted.exercise().fixed_proto_files() {
-        if let Some(submitted) = admitted.sources().assets.get(path)
-            && proto_words(submitted) != proto_words(original)
-        {
-            let message = "the grader generates code from the course's version of this file, and your version differs; use the starter's file";
+        let submitted = admitted.sources().assets.get(path);
+        if submitted.is_none_or(|file| proto_words(file) != proto_words(original)) {
+            let message = "the grader generates code from the course's version of this file, which your work lacks; use the starter's file";
             return Some(cause(path, 0, message));
         }
     }

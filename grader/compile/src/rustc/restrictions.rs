@@ -43,8 +43,9 @@ pub(super) fn write_sources(
         // may declare that file as a module.
         let is_own_root =
             admitted.targets().entry.as_ref() == Some(path) && *path != exercise.entry;
-        if is_own_root && let Some(module) = Path::new(&exercise.entry).file_stem() {
-            text = rewrite::export_module(&text, &module.to_string_lossy());
+        let module = exercise.entry_module();
+        if is_own_root && rewrite::declares_module(&text, module) {
+            text += &format!("\n#[allow(warnings)] pub use self::{module}::*;\n");
         }
         write(&root.join(path), restrict(&text))?;
     }

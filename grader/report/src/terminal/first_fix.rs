@@ -74,6 +74,13 @@ pub(crate) fn write_first_fix(
 ) {
     if let Some(missing) = &exercise.missing_completion {
         crate::completion::write(page, missing);
+
+        // The code may also have an error of its own.
+        let of_compiler = exercise.errors.iter().find(|it| !it.rendered.is_empty());
+        let lines = of_compiler.map(view::compile_error).unwrap_or_default();
+        for line in lines.iter().take(MAX_CODE_LINES) {
+            page.clipped(2, PLAIN, line);
+        }
         return;
     }
 
@@ -89,6 +96,11 @@ pub(crate) fn write_first_fix(
     }
 
     if let Some(error) = exercise.errors.first() {
+        // The heading shows only two lines, which may cut off a list of crates.
+        if error.rendered.is_empty() && error.message.len() > 2 * page.width {
+            page.text(2, PLAIN, &error.message);
+        }
+
         // The heading already has the first line.
         let lines = view::compile_error(error);
         for line in lines.iter().skip(1).take(MAX_CODE_LINES) {

@@ -44,10 +44,19 @@ fn missing_completion_gives_a_range_and_the_declarations() {
     assert_eq!(without["mark"], 50.0);
     assert_eq!(without["mark_at_most"], 100.0);
 
-    for format in ["terminal", "markdown", "html", "gradescope", "classroom50"] {
+    for format in [
+        "terminal",
+        "markdown",
+        "html",
+        "gradescope",
+        "classroom50",
+        "github",
+        "junit",
+    ] {
         let command = format!("grade student --fail-under 60 --format {format}");
         let report = example.run(&command).expect(1).stdout;
         assert_contains(&report, "pub fn twice(n: u8)");
+        assert_contains(&report, "Cause");
     }
 }
 
@@ -94,6 +103,9 @@ fn own_crate_root_may_declare_the_entry_file_as_a_module() {
         let graded = example.submit(&[("src/lib.rs", root), ("src/named.rs", &module)]);
         graded.assert_verdicts("answers=passed");
     }
+
+    example.write("student/lists", &[("src/lib.rs", "pub fn add() {}")]);
+    assert_contains(&example.run("grade student").stdout, "named;`");
 }
 
 #[test]
