@@ -40,7 +40,8 @@ impl Bench {
     fn new() -> Self {
         let grader = in_process::grader(Arc::new(in_process::sandbox()));
         Self {
-            catalog: Catalog::read(&grader.env.course, &[]).expect("the course is valid"),
+            catalog: Catalog::read_with_extensions(&grader.env.course, &[])
+                .expect("the course is valid"),
             grader,
         }
     }

@@ -22,7 +22,7 @@ const LOCK: &str = "let mut users = self.users.write().await;";
 fn scheduler_separates_racy_and_correct_designs() {
     let course = checkout();
     let id = "ex16".parse::<ExerciseId>().unwrap();
-    let catalog = Catalog::read(course, std::slice::from_ref(&id)).unwrap();
+    let catalog = Catalog::read_with_extensions(course, std::slice::from_ref(&id)).unwrap();
     let toolchain = Toolchain::locate("rustc".as_ref(), cache()).unwrap();
     let kit = Kit::locate(cache(), course, &toolchain)
         .prepare(

@@ -28,7 +28,7 @@ fn misnamed_file_gets_the_closest_known_name() {
     let mut course = checkout().clone();
     course.insert("exercises/ex00/check.rs".to_owned(), String::new());
     let id = "ex00".parse().expect("the ID is valid");
-    let catalog = Catalog::read(checkout(), &[id]).expect("the course is valid");
+    let catalog = Catalog::read_with_extensions(checkout(), &[id]).expect("the course is valid");
 
     let package = catalog.packages.values().next().expect("ex00 exists");
     let problems = format!("{:?}", check_layout(&course, package));

@@ -226,8 +226,9 @@ mod tests {
                 package.rubric
             );
 
-            let void = [(package.checks[0].id.clone(), "Unfair".into())];
-            let voided = package.rubric.clone().void(void.into()).unwrap();
+            let mut void = package.rubric.voided().clone();
+            void.insert(package.checks[0].id.clone(), "Unfair".into());
+            let voided = package.rubric.clone().void(void).unwrap();
             assert_eq!(parse(&to_toml(&voided, voided.criteria()).unwrap()), voided);
 
             criteria[0].visibility = Visibility::Undisclosed;

@@ -185,7 +185,10 @@ mod tests {
     #[test]
     fn the_shipped_rubrics_cap_exactly_the_work_that_violates_an_invariant() {
         let course = moulinette_course::testing::built_in_course();
-        for (id, package) in Catalog::read(&course, &[]).unwrap().packages {
+        for (id, package) in Catalog::read_with_extensions(&course, &[])
+            .unwrap()
+            .packages
+        {
             let critical = Vec::from_iter(package.rubric.critical().checks.clone());
             assert_eq!(critical, package.invariant_checks(), "{id}");
         }
@@ -194,7 +197,7 @@ mod tests {
     #[test]
     fn invariants_are_tested_whichever_checks_are_critical() {
         let course = moulinette_course::testing::built_in_course();
-        let catalog = Catalog::read(&course, &["ex26".parse().unwrap()]).unwrap();
+        let catalog = Catalog::read_with_extensions(&course, &["ex26".parse().unwrap()]).unwrap();
         let mut package = catalog.packages.into_values().next().unwrap();
         let scopes = |package: &Package| {
             let mutants = mutants::read(&course, package).unwrap();

@@ -312,7 +312,10 @@ mod tests {
     #[test]
     fn every_exercise_has_safety_mutants_that_need_its_invariants() {
         let course = moulinette_course::testing::built_in_course();
-        for (id, mut package) in Catalog::read(&course, &[]).unwrap().packages {
+        for (id, mut package) in Catalog::read_with_extensions(&course, &[])
+            .unwrap()
+            .packages
+        {
             assert_eq!(read(&course, &package).err(), None);
 
             for check in &mut package.checks {

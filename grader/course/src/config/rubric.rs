@@ -92,7 +92,6 @@ struct CriterionTable {
     per_finding: Option<Points>,
     /// Weights by selector. Other checks weigh 1. A check of weight 0 runs, but does not count.
     #[serde(default)]
-    #[schemars(with = "BTreeMap<String, f64>")]
     weights: BTreeMap<String, CheckWeight>,
     /// The most that the criterion can earn, if less than `points`.
     #[schemars(extend("minimum" = 0.01))]

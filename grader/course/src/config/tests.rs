@@ -270,7 +270,7 @@ fn rubric_errors_name_their_line() {
             ("60.5", "-1", "negative"),
             ("60.5", "33.333", "two decimals"),
             ("2.0", "nan", "finite"),
-            ("2.0", "0", "above 0"),
+            ("2.0", "-1", "negative"),
             ("39.5", "46", "invalid cap"),
             ("points = 5", "points = 0", "no points"),
             ("cost", "ids", "duplicate criterion"),

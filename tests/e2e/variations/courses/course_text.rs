@@ -11,7 +11,7 @@ text = '`twice` doubles a number.'
 check = 'spec/is_declared'
 declarations = '''
 ```rust
-pub fn twice(n: u8) -> u8 { todo!() }
+pub fn twice(n: u8) -> u8;
 ```'''";
 const STUB: &str = "pub fn twice(n: u8) -> u8 { todo!() }";
 

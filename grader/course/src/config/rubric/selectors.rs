@@ -208,8 +208,9 @@ fn sort_as_listed(members: &mut [&CheckInfo], selectors: &[String]) {
 }
 
 /// The weight of a check in a rubric's file. `None` stands for 0.
-#[derive(Debug, Clone, Copy, PartialEq, serde::Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, serde::Deserialize, schemars::JsonSchema)]
 #[serde(try_from = "f64")]
+#[schemars(with = "f64", inline, extend("minimum" = 0, "maximum" = 1000))]
 pub(super) struct CheckWeight(Option<Weight>);
 
 impl TryFrom<f64> for CheckWeight {
