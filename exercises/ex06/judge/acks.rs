@@ -47,5 +47,6 @@ pub fn nacked_message_is_redelivered_before_later_ones(property: &mut PropertyRu
         with_suffix(after(empty_topic(), steps, 24), &[drain(GROUP)]),
         obeys(&[Rule::Delivery]),
     );
-    require_rejection(property, verdict)
+    let verdict = require_rejection(property, verdict);
+    require_delivery(property, Semantics::AtLeastOnce, verdict)
 }

@@ -36,10 +36,11 @@ pub fn get_committed_offsets_returns_the_last_commit(property: &mut PropertyRunn
         ],
     );
 
-    property
+    let verdict = property
         .cases(CASES)
         .forall(commits_among(committed(GROUP)), obeys(&[Rule::Commit]))
-        .and_then(|| property.every(shrink::never([commit_replaces_other_commits]), obeys(&[Rule::Commit])))
+        .and_then(|| property.every(shrink::never([commit_replaces_other_commits]), obeys(&[Rule::Commit])));
+    require_delivery(property, Semantics::AtLeastOnce, verdict)
 }
 
 /// R9: a consumer that joins starts at the group's committed offset.

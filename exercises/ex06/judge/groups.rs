@@ -56,9 +56,10 @@ pub fn members_read_their_topics_only(property: &mut PropertyRunner<Script>) -> 
     let steps = prop_oneof![3 => publishing_to(one_of_three_topics()), 2 => polling_by(any_consumer())];
     let scripts = after_any(setups, steps, 20);
 
-    property
+    let verdict = property
         .cases(CASES)
-        .forall(with_suffix(scripts, &everybody_polls()), obeys(NOTHING_LOST))
+        .forall(with_suffix(scripts, &everybody_polls()), obeys(NOTHING_LOST));
+    require_delivery(property, Semantics::AtLeastOnce, verdict)
 }
 
 /// Returns the steps that create three topics, and subscribe each of the [`CONSUMERS`] to its entry
@@ -97,5 +98,6 @@ pub fn calls_of_non_members_fail(property: &mut PropertyRunner<Script>) -> Verdi
             leave(client),
         ]
     });
-    property.cases(2 * CASES).forall(scripts, obeys(&[Rule::Caller]))
+    let verdict = property.cases(2 * CASES).forall(scripts, obeys(&[Rule::Caller]));
+    require_delivery(property, Semantics::AtLeastOnce, verdict)
 }

@@ -53,9 +53,10 @@ pub fn unacknowledged_messages_are_redelivered_after_leave(property: &mut Proper
         poll(ALICE, ALL),
     ];
 
-    property
+    let verdict = property
         .cases(CASES)
-        .forall(with_suffix(scripts, &alice_reads_the_rest), obeys(NOTHING_LOST))
+        .forall(with_suffix(scripts, &alice_reads_the_rest), obeys(NOTHING_LOST));
+    require_delivery(property, Semantics::AtLeastOnce, verdict)
 }
 
 /// Generates scripts in which Bob holds messages, loses a partition to Alice, and then leaves.

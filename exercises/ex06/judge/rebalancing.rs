@@ -92,8 +92,9 @@ pub fn rebalance_group_keeps_balance_and_delivery_guarantees(property: &mut Prop
     let mut one_member_gets_everything = share_one_topic(4, 2);
     one_member_gets_everything.extend([rebalance(GROUP), owners(GROUP, TOPIC)]);
 
-    property
+    let verdict = property
         .cases(CASES)
         .forall(with_suffix(scripts, &everybody_polls()), obeys(rules))
-        .and_then(|| property.every(shrink::never([one_member_gets_everything]), is_balanced))
+        .and_then(|| property.every(shrink::never([one_member_gets_everything]), is_balanced));
+    require_delivery(property, Semantics::AtLeastOnce, verdict)
 }

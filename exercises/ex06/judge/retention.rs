@@ -1,12 +1,12 @@
 //! Checks of retention.
 
-use ex06_protocol::{Script, Step, steps::*};
+use ex06_protocol::{Script, Semantics, Step, steps::*};
 use judge::{PropertyRunner, Verdict, with_suffix};
 use proptest::{prelude::*, sample::select};
 
 use crate::judge::generators::{after, after_any, one_of_three_topics};
 use crate::judge::model::{IN_ORDER, Rule, obeys};
-use crate::judge::progress::require_expiry;
+use crate::judge::progress::{require_delivery, require_expiry};
 use crate::judge::scenarios::{configured, create_with_retention, published, subscribe};
 use crate::judge::timing::{FIRST_RETENTION_MS, check_in_time, outlast, timed};
 use crate::judge::{ALICE, ALL, BRIEF_MS, DEFAULT_RETENTION_MS, PARTITION, SLEEPING_CASES, TOPIC, TOPIC_B, TOPIC_C};
@@ -60,9 +60,10 @@ pub fn retained_messages_are_delivered_after_cleanup(property: &mut PropertyRunn
     );
     let ending = [cleanup(), poll(ALICE, ALL)];
 
-    property
+    let verdict = property
         .cases(SLEEPING_CASES)
-        .forall(with_suffix(histories, &ending), obeys(IN_ORDER))
+        .forall(with_suffix(histories, &ending), obeys(IN_ORDER));
+    require_delivery(property, Semantics::AtLeastOnce, verdict)
 }
 
 /// R12, R11: after a cleanup, reading and seeking use the original offsets of the retained

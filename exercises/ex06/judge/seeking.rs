@@ -1,11 +1,12 @@
 //! Checks of seeking.
 
-use ex06_protocol::{Script, Step, steps::*};
+use ex06_protocol::{Script, Semantics, Step, steps::*};
 use judge::{PropertyRunner, Verdict};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 use crate::judge::generators::{after, key, polling, polling_by, publishing};
 use crate::judge::model::{SEEKING, obeys};
+use crate::judge::progress::require_delivery;
 use crate::judge::scenarios::{empty_topic, fill, subscribe};
 use crate::judge::{ALICE, ALICE_IN_B, CASES, TOPIC};
 
@@ -29,9 +30,10 @@ pub fn poll_resumes_at_the_position_of_a_seek(property: &mut PropertyRunner<Scri
         2 => seeking(1),
     ];
 
-    property
+    let verdict = property
         .cases(CASES)
-        .forall(after(empty_topic(), steps, 20), obeys(SEEKING))
+        .forall(after(empty_topic(), steps, 20), obeys(SEEKING));
+    require_delivery(property, Semantics::AtLeastOnce, verdict)
 }
 
 /// R11: a seek affects only one partition of one group.
@@ -50,7 +52,8 @@ pub fn seeking_moves_one_partition_of_one_group(property: &mut PropertyRunner<Sc
         2 => seeking(PARTITIONS),
     ];
 
-    property.cases(CASES).forall(after(setup, steps, 20), obeys(SEEKING))
+    let verdict = property.cases(CASES).forall(after(setup, steps, 20), obeys(SEEKING));
+    require_delivery(property, Semantics::AtLeastOnce, verdict)
 }
 
 /// R11: seeking to a position that does not exist fails and changes nothing.
@@ -67,5 +70,6 @@ pub fn seek_to_invalid_position_fails(property: &mut PropertyRunner<Script>) -> 
         1 => partitions().prop_map(|partition| seek_to_end(ALICE, TOPIC, partition)),
     ];
 
-    property.cases(CASES).forall(after(setup, steps, 20), obeys(SEEKING))
+    let verdict = property.cases(CASES).forall(after(setup, steps, 20), obeys(SEEKING));
+    require_delivery(property, Semantics::AtLeastOnce, verdict)
 }

@@ -1,9 +1,10 @@
 //! Checks of the acknowledgement timeout.
 
-use ex06_protocol::{Script, Step, steps::*};
+use ex06_protocol::{Script, Semantics, Step, steps::*};
 use judge::{PropertyRunner, Verdict, shrink};
 
 use crate::judge::model::{Rule, obeys};
+use crate::judge::progress::require_delivery;
 use crate::judge::scenarios::{configured, empty_topic, published, repeated};
 use crate::judge::timing::{FIRST_TIMEOUT_MS, check_in_time, outlast, timed};
 use crate::judge::{ALICE, ALL, TOPIC};
@@ -48,7 +49,7 @@ pub fn unacknowledged_messages_are_redelivered_after_timeout(property: &mut Prop
         verdict = verdict.and_then(|| check_in_time(property, FIRST_TIMEOUT_MS, &make_script, &obeys(REDELIVERIES)));
     }
 
-    verdict
+    require_delivery(property, Semantics::AtLeastOnce, verdict)
 }
 
 /// Returns a script in which Alice polls and acknowledges as `holding` says, and polls again after
@@ -69,13 +70,14 @@ fn poll_after_timeout(timeout_ms: u64, holding: Holding) -> Vec<Step> {
 pub fn each_delivery_has_its_own_timeout(property: &mut PropertyRunner<Script>) -> Verdict {
     let timer_is_postponed = shrink::never([new_deliveries_postpone_the_timeout()]);
 
-    check_in_time(
+    let verdict = check_in_time(
         property,
         FIRST_TIMEOUT_MS,
         &timer_starts_before_the_delivery,
         &obeys(REDELIVERIES),
     )
-    .and_then(|| property.every(timer_is_postponed, obeys(&[Rule::Delivery])))
+    .and_then(|| property.every(timer_is_postponed, obeys(&[Rule::Delivery])));
+    require_delivery(property, Semantics::AtLeastOnce, verdict)
 }
 
 /// Returns a script of two rounds, each a little longer than the timeout. A round publishes a

@@ -86,10 +86,11 @@ pub fn deleting_a_topic_does_not_affect_other_topics(property: &mut PropertyRunn
         deletion_matches_a_similar_name(TOPIC_B, TOPIC),
     ]);
 
-    property
+    let verdict = property
         .cases(CASES)
         .forall(after(setup, steps, 20), obeys(IN_ORDER))
-        .and_then(|| property.every(fixed, obeys(IN_ORDER)))
+        .and_then(|| property.every(fixed, obeys(IN_ORDER)));
+    require_delivery(property, Semantics::AtLeastOnce, verdict)
 }
 
 /// Returns a script in which Alice reads two topics, and goes on with the topic `kept` after the

@@ -1,5 +1,6 @@
 //! `check_convergence` (R7).
 
+use crate::judge::progress::About;
 use crate::judge::updates::{record, updates_without_ties};
 use ex22_protocol::State::Alive;
 use ex22_protocol::{Difference, Script, Step, steps::*};
@@ -19,7 +20,8 @@ const DIFFERENCES: [Difference; 6] = [
 pub fn two_nodes_converge_after_push_pull(property: &mut PropertyRunner<Script>) -> Verdict {
     let tables = (updates_without_ties(), updates_without_ties());
     let scripts = tables.prop_map(|(known_to_a, known_to_b)| vec![meet(known_to_a, known_to_b)]);
-    property.cases(48).forall(scripts, matches_reference)
+    let verdict = property.cases(48).forall(scripts, matches_reference);
+    property.require_progress(verdict, About::Oneself.progress())
 }
 
 /// R7: `check_convergence` compares the members and their heartbeats.

@@ -1,7 +1,7 @@
 //! Routing.
 
-use ex23_protocol::{Script, Step, range_count, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
+use ex23_protocol::{Response, Script, Step, range_count, steps::*};
+use judge::{Case, Progress, PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{collection::vec, prelude::*, sample::subsequence};
 
 use crate::judge::{RELATED_NODES, starting_with};
@@ -44,10 +44,15 @@ pub fn keys_are_routed_to_their_node(property: &mut PropertyRunner<Script>) -> V
     fixed.push(partition_is_a_byte);
 
     let without_a_route = [router(vec![0]), lookup(1)];
-    property.tolerating_panics(&[without_a_route], |property| {
+    let verdict = property.tolerating_panics(&[without_a_route], |property| {
         let verdict = property.cases(64).forall(generated, matches_if_specified);
         verdict.and_then(|| property.every(fixed, matches_if_specified))
-    })
+    });
+
+    let all_routed = large_router(2, &[lookup(0)]);
+    let finds_a_node = |response: &Response| matches!(response, Response::lookup(Some(_)));
+    let progress = Progress::new(&all_routed, "a routed key has no node", finds_a_node);
+    property.require_progress(verdict, progress)
 }
 
 /// Returns a script that routes two partitions to `node`, and moves the second to `similar_node`
