@@ -267,3 +267,15 @@ fn test_public_types() {
         LockError::Timeout,
     ];
 }
+
+/// R10: a guard's lock is held in the name of its client.
+#[test]
+fn test_guard_belongs_to_its_client() {
+    let mut service = LockService::new(LockServiceConfig::default());
+    let client = ex05::LockClient::new(name("ada"));
+    let guard = client.acquire_with_auto_renew(&mut service, name("backup"), Duration::from_secs(300));
+    assert!(guard.is_ok(), "the lock is free");
+
+    let holder = service.get_lock_info(&name("backup")).map(|info| info.holder);
+    assert_eq!(holder, Some(name("ada")));
+}

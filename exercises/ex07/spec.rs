@@ -281,6 +281,7 @@ fn test_end_returns_the_span() {
     span.set_attribute("key", "value");
     span.set_error("broken");
     let span = span.end();
+    assert_eq!(span.name, "batch");
     assert!(matches!(&span.attributes["key"], AttributeValue::String(value) if value == "value"));
     assert_eq!(span.links.len(), 1);
     assert_eq!(span.links[0].context.span_id, other.span_id);

@@ -130,7 +130,8 @@ fn without_unwritten_phases(
 }
 
 fn prepares(proposal: Proposal) -> Progress<'static, Script> {
-    let is_answer = |response: &Response| matches!(response, Response::pre_prepare(Some(_)));
+    let is_answer =
+        |response: &Response| matches!(response, Response::pre_prepare(Some(BackupResponse::Prepare { .. })));
     Progress::new(
         &[proposal.on_pre_prepare()],
         "a valid PrePrepare gets no response (if you verify digests, use SHA-256 or export your hash \
@@ -140,7 +141,7 @@ fn prepares(proposal: Proposal) -> Progress<'static, Script> {
 }
 
 fn commits(proposal: Proposal) -> Progress<'static, Script> {
-    let is_answer = |response: &Response| matches!(response, Response::prepare(Some(_)));
+    let is_answer = |response: &Response| matches!(response, Response::prepare(Some(BackupResponse::Commit { .. })));
     Progress::new(
         &until_prepared(proposal),
         "all replicas vote, and no Commit is sent",
