@@ -95,7 +95,7 @@ pub(crate) fn general_for(
             return Err(Diagnostic::about(
                 course.label(&format!("exercises/{}/exercise.toml", exercise.id)),
                 format!("`{name}` of `excluded_crates` is not a package in `{GENERAL_MANIFEST}`"),
-                &suggest(name, packages, "remove the name"),
+                suggest(name, packages, "remove the name"),
             ));
         }
     }

@@ -196,6 +196,8 @@ impl Reduced<'_> {
 fn a_missing_public_item_costs_only_the_checks_that_need_it() {
     let bench = Bench::new();
     let mut problems = Vec::new();
+    let mut tried = 0;
+    let mut removed = 0;
     let step = if is_chosen() { 1 } else { STEP };
     for (id, package) in bench.catalog.packages.iter().step_by(step) {
         let files = bench.reference(package);
@@ -216,13 +218,15 @@ fn a_missing_public_item_costs_only_the_checks_that_need_it() {
             let found = reduced.iter().flat_map(|reduced| reduced.problems(&names));
             problems.extend(found.map(|text| format!("{}: {text}", lack.title)));
         }
-        let missed = outcomes.iter().flatten().count();
-        assert!(
-            missed * 2 >= lacks.len(),
-            "{id}: only {missed} of {} items can be removed individually",
-            lacks.len()
-        );
+        removed += outcomes.iter().flatten().count();
+        tried += lacks.len();
     }
+
+    // The sample of one exercise is too small for this comparison.
+    assert!(
+        removed * 2 >= tried,
+        "only {removed} of {tried} items can be removed individually"
+    );
     assert!(problems.is_empty(), "{}", problems.join("\n"));
 }
 
