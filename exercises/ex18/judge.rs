@@ -16,6 +16,7 @@ mod messages;
 mod model;
 mod nats;
 mod pending_entries;
+mod progress;
 mod rabbit;
 mod rabbit_safety;
 mod races;

@@ -3,6 +3,7 @@
 use super::clock::Clock;
 use super::convert::{id, to_config, to_member, to_update};
 use super::describe::{describe_view, label};
+use super::single::choose_clock;
 use super::timers::{Expired, Timers};
 use ex04::{GossipAction, GossipMessage, GossipProtocol};
 use ex04_protocol::{Config, Peer, State, Update, address, name, peer_at};
@@ -46,7 +47,7 @@ impl Cluster {
     pub(super) fn connected(size: u16, config: Config) -> Self {
         let mut cluster = Self {
             config,
-            clock: Clock::new(config),
+            clock: choose_clock(config),
             ..Self::empty()
         };
         for _ in 0..size {

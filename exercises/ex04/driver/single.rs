@@ -1,17 +1,21 @@
 //! Runs a single member, with simulated peers and timers.
 
 use super::clock::Clock;
-use super::convert::{from_state, id, known_peers, member_as_update, summarize, to_config, to_message};
+use super::convert::{
+    from_state, id, known_peers, member_as_update, summarize, to_config, to_member, to_message, to_update,
+};
 use super::describe::label;
 use super::timers::Timers;
 use ex04::{GossipAction, GossipMessage, GossipProtocol, MemberUpdate};
 use ex04_protocol::{
-    Action, Answers, Config, Peer, PingReq, Request, SELF, Update, address, name, peer_at, peer_named,
+    Action, Answers, Config, LONGEST_WAIT, Peer, PingReq, Request, SELF, SHORT_INTERVAL, State, Update, address, name,
+    peer_at, peer_named,
 };
 use runner::collections::VecMap;
 use runner::sorting::sort;
 use runner::trace;
 use std::collections::VecDeque;
+use std::sync::OnceLock;
 
 /// The member and its environment.
 pub(super) struct Single {
@@ -59,7 +63,7 @@ impl Single {
         Self {
             node: GossipProtocol::new(id(SELF), address(SELF), to_config(config)),
             interval: config.interval,
-            clock: Clock::new(config),
+            clock: choose_clock(config),
             timers: Timers::default(),
             answers: VecMap::new(),
             probes_in_flight: VecDeque::new(),
@@ -236,4 +240,41 @@ impl Single {
     fn behaviour_of(&self, peer: Peer) -> Answers {
         self.answers.get(&peer).copied().unwrap_or(Answers::Always)
     }
+}
+
+/// Returns the clock for a script with `config`. The clock sleeps only if the submission needs that.
+pub(super) fn choose_clock(config: Config) -> Clock {
+    static NEEDS_REAL_TIME: OnceLock<bool> = OnceLock::new();
+
+    let sleeps = config.interval == SHORT_INTERVAL && *NEEDS_REAL_TIME.get_or_init(needs_real_time);
+    Clock::new(sleeps)
+}
+
+/// Returns whether ticks and timers alone fail to make a member forget two silent peers, of which
+/// one is reported as a suspect.
+fn needs_real_time() -> bool {
+    let update = |peer, state| Update {
+        peer,
+        state,
+        incarnation: 0,
+    };
+    let mut single = Single::new(Config {
+        retention: 3,
+        ..Config::default()
+    });
+    single.behave(2, Answers::Never);
+    single.behave(3, Answers::Never);
+
+    let members = (1..=3).map(|peer| to_member(update(peer, State::Alive))).collect();
+    single.deliver(1, GossipMessage::Sync { members });
+    let updates = vec![to_update(update(3, State::Suspect))];
+    single.deliver(1, GossipMessage::Gossip { updates });
+
+    for _ in 0..LONGEST_WAIT {
+        single.run_round();
+        if known_peers(&single.node, SELF).len() <= 1 {
+            return false;
+        }
+    }
+    true
 }

@@ -7,7 +7,7 @@ use runner::schedule::Schedule;
 
 use crate::judge::Case;
 use crate::judge::model::delivers_once;
-use crate::judge::safety::{drain_twice, require_delivery};
+use crate::judge::progress::{drain_twice, require_delivery};
 use crate::judge::scripts::{GROUP, QUEUE, START, STREAM, SUBJECT, TOPIC, create_stream_group, member};
 
 /// Returns a script that takes the steps `before`, races `first` against the operations `second`,

@@ -2,13 +2,14 @@
 //! share. `model` has their property.
 
 use ex18_protocol::Reset::Earliest;
-use ex18_protocol::{Response, Script, Slot, Step, steps::*};
-use judge::{Progress, PropertyRunner, Verdict, shrink, with_suffix};
+use ex18_protocol::{Script, Slot, Step, steps::*};
+use judge::{PropertyRunner, Verdict, shrink, with_suffix};
 use proptest::prelude::*;
 use proptest::sample::{select, subsequence};
 
 use crate::judge::bursts::{BURST, loses_no_message};
 use crate::judge::model::delivers_once;
+use crate::judge::progress::{drain_twice, require_delivery};
 use crate::judge::races::{check_races, kafka_races, nats_races};
 use crate::judge::scripts::*;
 use crate::judge::waiters::{check_waiting_polls, check_waiting_subscribers};
@@ -40,23 +41,6 @@ pub fn check_delivery(
     let verdict = verdict.and_then(|| property.every(shrink::never(listed), delivers_once));
 
     require_delivery(property, verdict, &scripts.progress)
-}
-
-/// Fails a passing `verdict` unless a draining step of `script` returns a message.
-pub fn require_delivery(property: &mut PropertyRunner<Script>, verdict: Verdict, script: &[Step]) -> Verdict {
-    let progress = Progress::new(script, "no message is delivered", |response| match response {
-        Response::poll_all(records) => !records.is_empty(),
-        Response::receive_all(Some(drained)) => !drained.payloads.is_empty(),
-        Response::take_all(payloads) => !payloads.is_empty(),
-        Response::group_read_all(entries) => !entries.is_empty(),
-        _ => false,
-    });
-    property.require_progress(verdict, progress)
-}
-
-/// Drains the consumers 0 to 2 twice, since a member may get `None` before its turn comes.
-pub fn drain_twice() -> Vec<Step> {
-    [drain_all(), drain_all()].concat()
 }
 
 /// Creates a member of [`GROUP`] that reads both topics of a generated history.

@@ -5,8 +5,8 @@ use judge::{PropertyRunner, Verdict, matches_reference, shrink, with_suffix};
 use proptest::prelude::*;
 
 use crate::judge::model::delivers_once;
+use crate::judge::progress::require_delivery;
 use crate::judge::redis::count;
-use crate::judge::safety::require_delivery;
 use crate::judge::scripts::*;
 
 /// Creates a stream with three entries, and a group that starts before them.

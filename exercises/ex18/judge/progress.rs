@@ -1,0 +1,23 @@
+//! Drains consumers, and requires that some message is delivered.
+
+use ex18_protocol::{Response, Script, Step};
+use judge::{Progress, PropertyRunner, Verdict};
+
+use crate::judge::scripts::drain_all;
+
+/// Fails a passing `verdict` unless a draining step of `script` returns a message.
+pub fn require_delivery(property: &mut PropertyRunner<Script>, verdict: Verdict, script: &[Step]) -> Verdict {
+    let progress = Progress::new(script, "no message is delivered", |response| match response {
+        Response::poll_all(records) => !records.is_empty(),
+        Response::receive_all(Some(drained)) => !drained.payloads.is_empty(),
+        Response::take_all(payloads) => !payloads.is_empty(),
+        Response::group_read_all(entries) => !entries.is_empty(),
+        _ => false,
+    });
+    property.require_progress(verdict, progress)
+}
+
+/// Drains the consumers 0 to 2 twice, since a member may get `None` before its turn comes.
+pub fn drain_twice() -> Vec<Step> {
+    [drain_all(), drain_all()].concat()
+}
