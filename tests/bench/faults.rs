@@ -40,7 +40,7 @@ const SUBJECTS: [(&str, Option<(&str, &str)>); 10] = [
         )),
     ),
     ("ex26/perfect", None),
-    ("ex26/as-printed", None),
+    ("ex26/hollow", None),
     // These start threads and read the clock.
     ("ex07/perfect", None),
     ("ex07/trusts-the-header", None),
