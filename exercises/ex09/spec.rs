@@ -76,7 +76,7 @@ fn write(key: &str, value: &str) -> TxnOp {
     }
 }
 
-/// R1: what was put can be read.
+/// R1: a value that was put can be read.
 #[tokio::test]
 async fn test_basic_put_get() {
     let registry = ServiceRegistry::new(RegistryConfig::default());

@@ -101,7 +101,7 @@ runner::protocol! {
         /// Reads a value through a node.
         fn read(node: u32, key: String, level: Level) -> Found => "sim.connect(\"node-{node}\"); sim.read({key:?}, ConsistencyLevel::{level:?}).await.map(|found| found.value)";
         /// Reads a key through each node, so that reads may repair the replicas, and then returns
-        /// what each node answers when it is isolated. Skipped during a partition.
+        /// the answer of each node when it is isolated. Skipped during a partition.
         fn survey(key: String) -> Vec<Found> => "// read {key:?} through each node; then isolate each node in turn, read {key:?} there and heal";
         /// Returns whether all replicas agree on a key.
         fn is_consistent(key: String) -> bool => "sim.check_consistency({key:?}).await.consistent";

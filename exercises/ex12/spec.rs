@@ -197,7 +197,7 @@ async fn test_deposed_leader_is_told() {
     assert_eq!(log.log().last(), Some(&value("c")));
 }
 
-/// R13: what was chosen stays, whichever majority runs.
+/// R13: a chosen value stays, whichever majority runs.
 #[tokio::test]
 async fn test_log_survives_failures() {
     let mut log = MultiPaxos::new(3);

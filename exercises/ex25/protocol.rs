@@ -34,7 +34,7 @@ pub enum Ack {
     Late(u8),
 }
 
-/// What a participant does in one transaction.
+/// A participant's behaviour in one transaction.
 #[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
 pub struct Behavior {
     /// The vote.

@@ -1,4 +1,4 @@
-//! What a leaderless cluster has promised, and the rules that follow.
+//! The promises of a leaderless cluster, and the rules that follow.
 
 use std::collections::{BTreeMap, BTreeSet};
 

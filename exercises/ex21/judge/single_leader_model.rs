@@ -1,4 +1,4 @@
-//! What a single-leader cluster has promised, and the rules that follow.
+//! The promises of a single-leader cluster, and the rules that follow.
 
 use std::collections::BTreeMap;
 

@@ -55,7 +55,7 @@ pub(super) struct Build<'a> {
     pub(super) toolchain: &'a Toolchain,
 }
 
-/// What a build produces besides the exercise's own libraries.
+/// The output of a build besides the exercise's own libraries.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Product<'a> {
     /// The judge, if the exercise has a judge.
