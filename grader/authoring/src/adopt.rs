@@ -42,7 +42,6 @@ mod file_tree;
 mod helper_crates;
 mod ids;
 mod lint_settings;
-mod names;
 mod needs;
 mod new_exercise;
 mod pairing;

@@ -9,6 +9,7 @@
 pub mod adopt;
 pub mod handout;
 pub mod leaks;
+mod names;
 pub mod repository;
 pub mod samples;
 pub mod statement;

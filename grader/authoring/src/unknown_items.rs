@@ -8,7 +8,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::statement;
 use moulinette_compile::crate_code::CrateCode;
 use moulinette_compile::reference;
-use moulinette_compile::suite::Tests;
 use moulinette_course::Course;
 use moulinette_course::catalog::Package;
 use moulinette_course::portable_manifest::PortableManifest;
@@ -30,8 +29,8 @@ use renaming::Renaming;
 /// The most builds that are tried until the solution compiles with its new names.
 const MAX_BUILDS: usize = 12;
 
-/// For each test that complete work could fail, the name of an item that the test needs.
-pub(crate) type UnknownItems = BTreeMap<CheckId, String>;
+/// For the name of each item that students cannot know of, the tests that need the item.
+pub(crate) type UnknownItems = BTreeMap<String, BTreeSet<CheckId>>;
 
 /// Returns the graded tests of `package` that need an item with one of the `names`, which come from
 /// [`unmentioned_names`]. The reference must have passed all tests.
@@ -68,7 +67,7 @@ pub(crate) async fn find(
             let quoted = check.detail.split('`').skip(1).step_by(2);
             let name = quoted.flat_map(words).find(|word| names.contains(*word));
             if let (Verdict::NotCompiled, Some(name)) = (check.verdict, name) {
-                unknown.insert(check.id, name.to_owned());
+                unknown.entry(name.to_owned()).or_default().insert(check.id);
             }
         }
     }
@@ -150,13 +149,7 @@ async fn grade_renamed(
         builds += 1;
         let built = stage.build(renaming.apply(), BuildMode::Clean(&scope));
         let rejected = match built.await? {
-            Ok(build) if build.programs.tests.as_deref().is_some_and(has_errors) => {
-                return build.run_checks(&scope, &grader.options).await;
-            }
-            Ok(_) => {
-                let (checks, findings) = Default::default();
-                return Ok(RunResults::Graded { checks, findings });
-            }
+            Ok(build) => return build.run_checks(&scope, &grader.options).await,
             Err(rejected) => rejected,
         };
 
@@ -167,10 +160,4 @@ async fn grade_renamed(
             return Ok(rejected);
         }
     }
-}
-
-/// Returns whether the compiler has rejected any test.
-fn has_errors(tests: &Tests) -> bool {
-    let mut programs = tests.programs.values();
-    programs.any(|built| !built.as_ref().is_ok_and(|program| program.is_complete()))
 }

@@ -36,3 +36,8 @@ fn file_schemas() -> [(&'static str, serde_json::Value); 3] {
         ("exercise.toml", keys::schema::<Exercise>()),
     ]
 }
+
+/// Returns whether `name` matches a setting's `pattern`, in which `*` stands for any text.
+pub fn matches_pattern(pattern: &str, name: &str) -> bool {
+    wildmatch::WildMatch::new(pattern).matches(name)
+}

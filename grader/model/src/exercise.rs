@@ -61,10 +61,11 @@ pub struct Exercise {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub may_publish: Vec<String>,
     /// The warnings of the command `verify` that the author accepts. Each key is the name of a
-    /// warning, and its value is the reason. Students see neither.
+    /// warning, in which `*` stands for any text. The value is the reason. Students see neither.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub accepted_warnings: BTreeMap<String, String>,
     /// Whether the library of a submission, and of the reference, is compiled with `opt-level = 1`.
+    /// An exercise with cases is compiled as by `cargo build --release` instead.
     #[serde(default)]
     pub optimised: bool,
     /// The modules, such as `std::fs`, that a submission may use although the policy refuses them

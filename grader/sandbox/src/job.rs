@@ -32,6 +32,11 @@ pub struct Job {
     /// The size to which the main thread's stack may grow, in bytes. The default is 8 MiB. This
     /// stack does not count towards [`Limits::memory`], and must not be larger than that limit.
     pub main_stack: Option<u64>,
+    /// The job is killed if it writes more bytes than this to standard output. Without this limit,
+    /// the output of a [`Profile::Run`] job is only cut off. Must not exceed [`Limits::output`].
+    pub max_stdout: Option<u64>,
+    /// The same limit for standard error.
+    pub max_stderr: Option<u64>,
     /// The kind of program.
     pub profile: Profile,
     /// The files and directory trees that the job may read, in addition to the program and the
@@ -75,6 +80,8 @@ impl Job {
             env: Vec::new(),
             limits,
             main_stack: None,
+            max_stdout: None,
+            max_stderr: None,
             profile,
             reads: Vec::new(),
             network: Network::None,

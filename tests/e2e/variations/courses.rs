@@ -34,6 +34,7 @@ mod lints;
 mod mutants;
 mod output;
 mod partial;
+mod problems;
 mod programs;
 mod reasons;
 mod repetitions;

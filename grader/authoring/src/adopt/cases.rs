@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::Files;
 use super::crate_copy::CrateCopy;
 use super::crates::Crate;
-use super::names::list_some;
+use crate::names::list_some;
 use moulinette_course::cases::{self, Role};
 use moulinette_course::suite::Suite;
 

@@ -169,9 +169,9 @@ pub enum ProblemError {
     },
     /// The package has a program that judges outputs.
     #[error(
-        "not supported: its own output validator (`{program}`); remove the validator from a copy \
-         of the package, adopt that copy, and write the validator as an `accept` function (see \
-         \"Several right outputs\" in the manual)"
+        "its own output validator (`{program}`) cannot be run; write it in Rust as `fn accept(input: \
+         &str, output: &str, expected: &str) -> bool`, in a file `checks.rs` beside the package's \
+         `data`, and adopt the package again"
     )]
     Validator {
         /// The path or the name of the validator.
@@ -189,6 +189,9 @@ pub enum ProblemError {
     /// The package has no input.
     #[error("it has no `.in` file in `data/sample` or `data/secret`")]
     NoData,
+    /// The package has the faults with these messages.
+    #[error("{}", .0.join("\n"))]
+    Several(Vec<String>),
 }
 
 impl ProblemError {

@@ -6,6 +6,7 @@
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 use toml::Value;
 
@@ -17,6 +18,7 @@ use super::failures::Failures;
 use super::file_tree::read_files;
 use super::helper_crates::Helpers;
 use super::ids::Name;
+use super::problem::Problem;
 use super::settings::Settings;
 use super::starter_tests::StarterTests;
 use super::{
@@ -60,6 +62,8 @@ pub(super) struct NewExercise {
     /// The names of the items that students learn only from the starter's test files. The course
     /// keeps those files in the reference, so the statement lists the names.
     pub(super) names_in_tests: BTreeSet<String>,
+    /// The problem package from which the exercise was made, if any.
+    pub(super) problem: Option<Arc<Problem>>,
     description: Description,
 }
 
@@ -177,6 +181,7 @@ impl NewExercise {
             helpers: copier.helper_names,
             starter_tests,
             notes,
+            problem: pair.solution.problem.clone(),
             description,
         })
     }
@@ -186,6 +191,10 @@ impl NewExercise {
     pub(super) fn files(&self) -> Files {
         let id = &self.name.id;
         let mut files = self.copies.clone();
+
+        if let Some(checks) = self.problem.as_ref().and_then(|it| it.checks.clone()) {
+            files.insert(moulinette_course::checks::path(id), checks);
+        }
 
         let settings = self.exercise_toml();
         files.insert(format!("exercises/{id}/exercise.toml"), settings.into());

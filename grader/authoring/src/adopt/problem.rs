@@ -11,8 +11,8 @@ use tempfile::TempDir;
 
 use super::error::{CrateError, ProblemError};
 use super::file_tree::{read_files, relative, walk};
-use super::names::list_some;
 use super::{AdoptError, Files};
+use crate::names::list_some;
 use moulinette_model::comparison::CaseSettings;
 
 mod data;
@@ -20,12 +20,16 @@ mod flags;
 mod metadata;
 #[cfg(test)]
 mod tests;
+mod time_limit;
 
 pub(super) use metadata::Limits;
 use metadata::Metadata;
 
 /// The extensions of a package in an archive. Both are zip files.
 const ARCHIVE_EXTENSIONS: [&str; 2] = ["zip", "kpp"];
+
+/// The memory limit of a package that states none, in MiB.
+pub(super) const DEFAULT_MEMORY_MIB: u64 = 1024;
 
 /// The places of a statement in Markdown, in order of preference.
 const STATEMENTS: [&str; 4] = [
@@ -34,6 +38,9 @@ const STATEMENTS: [&str; 4] = [
     "problem_statement/problem.en.md",
     "problem_statement/problem.md",
 ];
+
+/// The path of a solution in its package, and the solution's files by path in a crate.
+type Solution = (String, Files);
 
 /// A problem package that was converted to a crate.
 #[derive(Debug)]
@@ -46,6 +53,10 @@ pub(super) struct Problem {
     /// The comparison that all cases share.
     pub(super) comparison: CaseSettings,
     pub(super) limits: Limits,
+    /// The `checks.rs` whose function `accept` replaces the package's own output validator.
+    pub(super) checks: Option<Vec<u8>>,
+    /// The accepted solutions in Rust other than the reference.
+    other_solutions: Vec<Solution>,
     /// The lines of the summary that say what was taken from the package, and what was not.
     pub(super) remarks: Vec<String>,
 }
@@ -123,9 +134,28 @@ impl Problem {
 
     fn read_folder(root: &Path, name: &str) -> Result<Self, AdoptError> {
         let metadata = Metadata::read(root)?;
-        let (solution_path, mut files) = read_solution(root)?;
-        let data = data::read(root, &metadata.flags)?;
+        let mut solutions = read_solutions(root)?;
 
+        // Name all faults at once, so that the instructor can tell whether the work is worthwhile.
+        let mut faults = Vec::new();
+        if solutions.is_empty() {
+            faults.push(ProblemError::NoRustSolution.to_string());
+        }
+        let mut checks = None;
+        if let Some(program) = metadata.validator.clone() {
+            match fs::read(root.join("checks.rs")) {
+                Ok(bytes) => checks = Some(bytes),
+                Err(_) => faults.push(ProblemError::Validator { program }.to_string()),
+            }
+        }
+        let data = data::read(root, &metadata);
+        if !faults.is_empty() {
+            faults.extend(data.err().map(|error| error.to_string()));
+            return Err(ProblemError::Several(faults).into());
+        }
+
+        let data = data?;
+        let (solution_path, mut files) = solutions.remove(0);
         for (path, bytes) in data.cases {
             files.insert(format!("cases/{path}"), bytes);
         }
@@ -137,6 +167,11 @@ impl Problem {
 
         let mut remarks = vec![format!("a problem package, solved by `{solution_path}`")];
         remarks.extend(data.remarks);
+        if metadata.limits.memory_mib.is_none() {
+            remarks.push(format!(
+                "the memory limit is {DEFAULT_MEMORY_MIB} MiB, since the package states none"
+            ));
+        }
         if metadata.is_scored {
             let remark = "not supported: the scores of its groups; each case earns the same points \
                           until you edit the rubric";
@@ -154,6 +189,8 @@ impl Problem {
             statement,
             comparison: data.comparison,
             limits: metadata.limits,
+            checks,
+            other_solutions: solutions,
             remarks,
         })
     }
@@ -162,8 +199,7 @@ impl Problem {
 /// Returns a line for the summary if students cannot read the `statement` as it is.
 fn describe_statement(statement: Option<&[u8]>) -> Option<String> {
     let Some(bytes) = statement else {
-        let remark = "not supported: a statement that is not Markdown; copy the task into \
-                      statement.md";
+        let remark = "the package has no statement in Markdown; write the task into statement.md";
         return Some(remark.to_owned());
     };
 
@@ -190,12 +226,12 @@ fn describe_attachments(root: &Path) -> Option<String> {
     ))
 }
 
-/// Reads the first accepted solution in Rust of the package at `root`. Returns the solution's path
-/// in the package, and its files by path in a crate.
-fn read_solution(root: &Path) -> Result<(String, Files), AdoptError> {
+/// Reads the accepted solutions in Rust of the package at `root`, in order of name.
+fn read_solutions(root: &Path) -> Result<Vec<Solution>, AdoptError> {
     let accepted = root.join("submissions/accepted");
     let is_entry = |entry: &walkdir::DirEntry| entry.depth() == 1;
 
+    let mut solutions = Vec::new();
     for entry in walk(&accepted, is_entry).skip(1) {
         let path = entry?.into_path();
 
@@ -209,9 +245,9 @@ fn read_solution(root: &Path) -> Result<(String, Files), AdoptError> {
         } else {
             continue;
         }
-        return Ok((relative(&path, root), files));
+        solutions.push((relative(&path, root), files));
     }
-    Err(ProblemError::NoRustSolution.into())
+    Ok(solutions)
 }
 
 /// Returns the folder with the `main.rs` of a `submission` that has several files.

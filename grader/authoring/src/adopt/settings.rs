@@ -9,7 +9,7 @@ use sandbox::{Clock, Termination};
 use toml::{Table, Value};
 
 use super::crates::Crate;
-use super::problem::Problem;
+use super::problem::{DEFAULT_MEMORY_MIB, Problem};
 
 use moulinette_model::cargo_config::CargoConfig;
 use moulinette_model::comparison::CaseSettings;
@@ -27,8 +27,6 @@ pub(super) const RAISED_CPU_MS: u64 = 60_000;
 /// The usual CPU limit is kept only if code that is this many times slower than the solution would
 /// stay within the limit.
 const CPU_MARGIN: f64 = 10.0;
-/// The same margin for the limit of a problem package, which is meant to fail slow algorithms.
-const PROBLEM_CPU_MARGIN: f64 = 2.0;
 /// The usual limit on threads and processes. Students may start threads even if the solution does
 /// not. With a higher limit, only a cgroup can limit the memory.
 const USUAL_THREADS: u64 = 256;
@@ -105,8 +103,6 @@ pub(super) struct Settings {
     cases: CaseSettings,
     /// Whether submissions are compiled with optimisation, as in a programming contest.
     optimised: bool,
-    /// The limit on CPU time that a problem package states, in milliseconds.
-    problem_cpu_ms: Option<u64>,
     /// Whether the solution has a build script.
     generated: bool,
     limits: ProcessLimits,
@@ -157,9 +153,9 @@ impl Settings {
         self.optimised = true;
 
         let stated = problem.limits;
-        self.problem_cpu_ms = stated.cpu_ms;
-        self.limits.cpu_ms = stated.cpu_ms.unwrap_or(USUAL_CPU_MS);
-        self.limits.memory_mib = stated.memory_mib.unwrap_or(USUAL_MEMORY_MIB);
+        // The solutions are timed under a generous limit.
+        self.limits.cpu_ms = RAISED_CPU_MS;
+        self.limits.memory_mib = stated.memory_mib.unwrap_or(DEFAULT_MEMORY_MIB);
         self.limits.output_kib = stated.output_kib;
     }
 
@@ -291,23 +287,18 @@ impl Settings {
         self.is_final = true;
 
         let slowest = checks.iter().max_by(|a, b| a.cpu_ms.total_cmp(&b.cpu_ms))?;
-        let fits = |limit_ms: u64, margin: f64| slowest.cpu_ms * margin <= limit_ms as f64;
-        let fits_usual_limit = fits(USUAL_CPU_MS, CPU_MARGIN);
-        let has_room = match self.problem_cpu_ms {
-            Some(limit_ms) => fits(limit_ms, PROBLEM_CPU_MARGIN),
-            None => fits_usual_limit,
-        };
-        if has_room {
+        if slowest.cpu_ms * CPU_MARGIN <= USUAL_CPU_MS as f64 {
             return None;
         }
 
-        let raised = if fits_usual_limit {
-            USUAL_CPU_MS
-        } else {
-            RAISED_CPU_MS
-        };
-        self.limits.cpu_ms = raised.max(self.limits.cpu_ms);
+        self.limits.cpu_ms = RAISED_CPU_MS;
         Some(slowest.id.clone())
+    }
+
+    /// Makes the settings of a problem package final, with this limit on CPU time.
+    pub(super) fn finish_problem(&mut self, cpu_ms: u64) {
+        self.is_final = true;
+        self.limits.cpu_ms = cpu_ms;
     }
 
     /// Returns the limits to write into exercise.toml. Until the settings are final, the limits on

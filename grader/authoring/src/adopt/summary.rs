@@ -250,7 +250,7 @@ fn warnings(exercise: &NewExercise, counts: &Counts) -> Vec<String> {
     if counts
         .lazy
         .as_ref()
-        .is_some_and(|lazy| lazy.passes_every_check)
+        .is_some_and(|lazy| lazy.is_invalidating())
     {
         let warning =
             "the exercise is not valid while lazy work gets full marks; `verify` shows that work";
@@ -317,18 +317,12 @@ fn warn_of_published_unit_tests(differences: &Differences, counts: &Counts) -> O
 
 /// Returns a warning for each item that tests need and that students cannot know of.
 fn warn_of_unknown_items(counts: &Counts) -> Vec<String> {
-    let mut tests_by_item: BTreeMap<&String, BTreeSet<String>> = BTreeMap::new();
-    for (test, item) in &counts.unknown_items {
-        let tests = tests_by_item.entry(item).or_default();
-        tests.insert(format!("`{test}`"));
-    }
-
     let mut warnings = Vec::new();
-    for (item, tests) in tests_by_item {
+    for (item, tests) in &counts.unknown_items {
         warnings.push(format!(
             "the starter never mentions `{item}`, so complete work may fail {}; ask for it in the \
              statement",
-            list(&tests)
+            crate::names::list_some(tests)
         ));
     }
     warnings

@@ -110,7 +110,14 @@ async fn grade_solution_and_starter(
     // 7. `finish_trials` makes the settings final. If the solution came close to the CPU limit, it
     //    also raises that limit, since students' code may be slower. It then returns the slowest
     //    test, and otherwise `None`.
-    counts.slowest = exercise.settings.finish_trials(&solution_checks);
+    if let Some(problem) = &exercise.problem {
+        let search = problem.find_time_limit(grader, &course, package, &solution_checks);
+        let (cpu_ms, remarks) = search.await?;
+        exercise.settings.finish_problem(cpu_ms);
+        exercise.notes.case_remarks.extend(remarks);
+    } else {
+        counts.slowest = exercise.settings.finish_trials(&solution_checks);
+    }
     Ok(TrialOutcome::Passed(Box::new(counts)))
 }
 

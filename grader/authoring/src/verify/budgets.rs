@@ -21,8 +21,10 @@ pub(super) fn warn_of_unclear_blame(checks: &[CheckInfo]) -> Vec<Warning> {
     for budget in budgets {
         let mut functions = budget.calls.iter();
         if let Some(doubt) = functions.find_map(|name| describe_doubt(name, budget, &others)) {
-            let message = format!("{doubt}; add a hidden check that calls only measured functions");
-            warnings.push(Warning::new("unclear-budget", budget.id.name(), message));
+            let message = "a budget may be given or lost wrongly; add a hidden check that calls only \
+                measured functions";
+            let warning = Warning::new("unclear-budget", budget.id.name(), message);
+            warnings.push(warning.with_detail(doubt));
         }
     }
     warnings

@@ -1,6 +1,7 @@
 //! Grades *lazy solutions*: the reference, with do-nothing bodies in the student's functions.
 //!
 //! [`functions`] finds those functions, and [`bodies`] proposes bodies such as `{ None }`.
+//! [`answers`] adds bodies that always give one of the reference's commonest answers.
 //! [`program`] compiles all bodies together. [`one_function`] then tries the bodies one at a time,
 //! and [`all_functions`] searches for the best *wholly lazy* solution, which replaces them all.
 //!
@@ -10,6 +11,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::warnings::Warning;
+use crate::names::list_some;
 use moulinette_compile::reference;
 use moulinette_course::catalog::Package;
 use moulinette_engine::grade::Grader;
@@ -22,9 +24,11 @@ use moulinette_model::run_results::RunResults;
 use moulinette_model::scope::Scope;
 
 mod all_functions;
+mod answers;
 mod bodies;
 mod experiment;
 mod functions;
+mod literal;
 mod one_function;
 mod program;
 mod solution;
@@ -48,9 +52,19 @@ pub(crate) struct Best {
     /// The percentage of the points that checks give.
     pub(crate) mark: Points,
     /// Whether lazy bodies pass every check other than the lints.
-    pub(crate) passes_every_check: bool,
+    passes_every_check: bool,
+    /// Whether a body repeats an answer of the reference.
+    repeats_answers: bool,
     /// The bodies that earn the mark, for a message. Empty if no check that passes calls any.
     bodies: String,
+}
+
+impl Best {
+    /// Returns whether this work makes the exercise invalid. Repeated answers do not, since they
+    /// pass every exercise that has one test for each function.
+    pub(crate) fn is_invalidating(&self) -> bool {
+        self.passes_every_check && !self.repeats_answers
+    }
 }
 
 /// Grades the lazy solutions of an exercise, unless the results are cached. The reference must pass
@@ -61,7 +75,7 @@ pub(super) async fn study(
     rules: &CourseRules,
 ) -> Result<Study, RunError> {
     // 1. Find the student's functions, and propose lazy bodies.
-    let subject = read_subject(grader, package, rules);
+    let mut subject = read_subject(grader, package, rules);
     if subject.functions.is_empty() {
         return Ok(Study::default());
     }
@@ -73,6 +87,7 @@ pub(super) async fn study(
     }
 
     // 2. Compile the bodies that have the right type.
+    answers::add_bodies(&mut subject).await?;
     let experiment = match Experiment::prepare(&subject).await? {
         Ok(experiment) => experiment,
         Err(failure) => return Ok(describe_failed_build(&failure)),
@@ -93,10 +108,20 @@ pub(super) async fn study(
         study.best = Some(describe_best(&subject, together).await?);
         study.warnings.extend(describe_checks(&subject, together));
     }
+    // Work that passes everything is reported once, and not for each function and check.
+    if study
+        .best
+        .as_ref()
+        .is_some_and(|best| best.passes_every_check)
+    {
+        study.warnings.clear();
+    }
     for (check, reason) in experiment.faults.borrow().iter() {
         let cause = reason.lines().next().unwrap_or_default();
-        let message = format!("the check breaks on lazy work, which then gets no mark: {cause}");
-        study.warnings.push(Warning::new("broken", check, message));
+        let message = "the check breaks on lazy work, which then gets no mark";
+        study
+            .warnings
+            .push(Warning::new("broken", check, message).with_detail(cause));
     }
 
     if let Some(cache) = &grader.cache
@@ -115,7 +140,8 @@ pub(crate) async fn find_best(
     rules: &CourseRules,
     passed_by_starter: &Passes,
 ) -> Result<Option<Best>, RunError> {
-    let subject = read_subject(grader, package, rules);
+    let mut subject = read_subject(grader, package, rules);
+    answers::add_bodies(&mut subject).await?;
     if !subject.functions.is_empty()
         && let Ok(experiment) = Experiment::prepare(&subject).await?
         && let Some(together) = all_functions::find(&experiment).await?
@@ -143,6 +169,7 @@ fn read_subject<'a>(
         package,
         rules,
         reference,
+        roots,
         functions,
     }
 }
@@ -156,6 +183,7 @@ fn cache_key(subject: &Subject<'_>) -> Key {
         rules,
         reference,
         functions,
+        ..
     } = subject;
     let results_key = grader.cache_key(package, reference, &Scope::All);
     let inputs = format!("{results_key} {:?} {rules:?} {functions:?}", package.rubric);
@@ -191,6 +219,10 @@ async fn describe_best(
     Ok(Best {
         mark,
         passes_every_check: checks.iter().all(|id| together.passes.contains(id)),
+        repeats_answers: together
+            .bodies
+            .iter()
+            .any(|(&function, &body)| subject.functions[function].is_answer(body)),
         bodies: solution::describe(&subject.functions, &together.bodies),
     })
 }
@@ -204,43 +236,39 @@ fn describe_functions(
     let mut warnings = Vec::new();
     for (&index, &body) in &alone.survivors {
         let function = &subject.functions[index];
-        let message = format!(
-            "this function ({}:{}) loses no points with the body `{}`",
-            function.file, function.line, function.bodies[body]
-        );
-        warnings.push(Warning::new("lazy", &function.name, message));
+        let message = "a function loses no points with a lazy body; add a test that the body fails";
+        let body = solution::shorten(&function.bodies[body]);
+        let detail = format!("`{body}` at {}:{}", function.file, function.line);
+        warnings.push(Warning::new("lazy", &function.name, message).with_detail(detail));
     }
 
     for unnoticed in &alone.unnoticed {
         // The checks that wholly lazy work passes have warnings of their own.
         let mut checks = unnoticed.checks.clone();
         checks.retain(|check| together.is_none_or(|found| !found.fooled.contains_key(check)));
-        let callers = match checks.as_slice() {
-            [] => continue,
-            [only] => format!("`{only}` calls"),
-            [first, second] => format!("`{first}` and `{second}` call"),
-            [first, others @ ..] => format!("`{first}` and {} other checks call", others.len()),
-        };
+        if checks.is_empty() {
+            continue;
+        }
 
         let function = &subject.functions[unnoticed.function];
-        let message = format!(
-            "{callers} this function, but only the tests notice the body `{}`",
-            function.bodies[unnoticed.body]
-        );
-        warnings.push(Warning::new("unnoticed", &function.name, message));
+        let message = "other checks call a function, but only the tests notice a lazy body";
+        let body = solution::shorten(&function.bodies[unnoticed.body]);
+        let detail = format!("`{body}` passes {}", list_some(checks));
+        warnings.push(Warning::new("unnoticed", &function.name, message).with_detail(detail));
     }
     warnings
 }
 
-/// Returns a warning for each hidden check, budget and case that wholly lazy work passes.
+/// Returns a warning for each hidden check and budget that wholly lazy work passes.
 fn describe_checks(subject: &Subject<'_>, together: &all_functions::Findings) -> Vec<Warning> {
     let mut warnings = Vec::new();
     for (check, bodies) in &together.fooled {
-        // A test has one input, so some constant passes it in most exercises.
-        if check.kind() != CheckKind::Spec {
+        // A test or a case has one input, so some constant passes it in most exercises.
+        if matches!(check.kind(), CheckKind::Hidden | CheckKind::Budget) {
             let bodies = solution::describe(&subject.functions, bodies);
-            let message = format!("lazy work passes this check, with {bodies}");
-            warnings.push(Warning::new("lazy", check, message));
+            let message =
+                "lazy work passes a check; let the check demand an answer that takes work";
+            warnings.push(Warning::new("lazy-check", check, message).with_detail(bodies));
         }
     }
     warnings

@@ -51,11 +51,10 @@ pub(super) fn warn_of_lost_points(
     let mut warnings = Vec::new();
     for check in &score.checks {
         if !check.verdict.earns() {
-            let detail = &check.detail;
-            let message = format!(
-                "the reference does not pass this lint ({detail}); correct the reference, or the lint in course.toml"
-            );
-            warnings.push(Warning::new("reference", &check.id, message));
+            let message = "the reference does not pass this lint; correct the reference, or the lint \
+                in course.toml";
+            let warning = Warning::new("reference", &check.id, message);
+            warnings.push(warning.with_detail(&check.detail));
         }
     }
 

@@ -64,11 +64,10 @@ async fn study_checks(grader: &Grader, package: &Package) -> Result<Vec<Study>, 
 
 fn warn_of_few_inputs(study: &Study) -> Warning {
     let count = study.answers.first().map_or(0, |answers| answers.calls);
-    let message = format!(
-        "the reference is so slow that only {count} inputs were tried, which may miss a rare \
-         panic; generate smaller inputs"
-    );
-    Warning::new("few-inputs", &study.name, message)
+    let message =
+        "the reference is so slow that a rare panic may be missed; generate smaller inputs";
+    let detail = format!("only {count} inputs were tried");
+    Warning::new("few-inputs", &study.name, message).with_detail(detail)
 }
 
 fn find_weaknesses(study: &Study) -> Vec<Warning> {
@@ -140,8 +139,8 @@ fn examine_sequences(constructor: &Answers, operations: &[Answers]) -> Vec<Warni
 fn warn_of_same_answer(subject: &str, answers: &Answers, advice: &str) -> Warning {
     let answer = &answers.commonest;
     let share = describe_share(answers.commonest_count, answers);
-    let message = format!("the reference answers `{answer}` to {share}; {advice}");
-    Warning::new("same-answer", subject, message)
+    let message = format!("the reference nearly always gives one answer; {advice}");
+    Warning::new("same-answer", subject, message).with_detail(format!("`{answer}` in {share}"))
 }
 
 /// Returns a warning if the function hardly ever returns `Ok`, `Some` or `true`.
@@ -149,9 +148,8 @@ fn warn_of_rare_success(subject: &str, answers: &Answers, advice: &str) -> Optio
     let successes = answers.successes.filter(|count| is_rare(*count, answers))?;
 
     let share = describe_share(successes, answers);
-    let function = &answers.function;
-    let message = format!("on the reference, `{function}` succeeds in only {share}; {advice}");
-    Some(Warning::new("rare-success", subject, message))
+    let message = format!("the call rarely succeeds on the reference; {advice}");
+    Some(Warning::new("rare-success", subject, message).with_detail(share))
 }
 
 fn is_nearly_constant(answers: &Answers) -> bool {

@@ -50,7 +50,8 @@ pub(super) fn warn_of_missing(
 ) -> Vec<Warning> {
     let mut warnings = Vec::new();
     for Problem { location, message } in find_missing(course, package, rules) {
-        warnings.push(Warning::new("translation", location, message));
+        let cause = "a translation is missing, so students get the original";
+        warnings.push(Warning::new("translation", location, cause).with_detail(message));
     }
     warnings
 }

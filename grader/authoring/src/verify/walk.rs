@@ -8,6 +8,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use super::warnings::Warning;
+use crate::names::list_some;
 use crate::repository::{self, RepositoryError, lockfile};
 use crate::{unknown_items, written};
 use moulinette_compile::kit::KitError;
@@ -78,7 +79,7 @@ pub(super) async fn differences(
     Ok(messages)
 }
 
-/// Returns a warning for each graded test that needs an item which students cannot know of. The
+/// Returns a warning for each item that graded tests need and students cannot know of. The
 /// reference must have passed all checks.
 pub(super) async fn warn_of_unknown_items(
     grader: &Grader,
@@ -88,11 +89,11 @@ pub(super) async fn warn_of_unknown_items(
     let names = unknown_items::unmentioned_names(course, package);
 
     let mut warnings = Vec::new();
-    for (test, item) in unknown_items::find(grader, course, package, &names).await? {
-        let message = format!(
-            "the test needs `{item}`, which neither the starter nor the statement mentions, so complete work may fail it; ask for `{item}`, or change the test"
-        );
-        warnings.push(Warning::new("unknown-item", test, message));
+    for (item, tests) in unknown_items::find(grader, course, package, &names).await? {
+        let message = "neither the starter nor the statement mentions an item that tests need, so \
+            complete work may fail; ask for the item, or change the tests";
+        let detail = format!("needed by {}", list_some(tests));
+        warnings.push(Warning::new("unknown-item", item, message).with_detail(detail));
     }
     Ok(warnings)
 }

@@ -1,18 +1,24 @@
 //! The warnings of `verify`: weaknesses of an exercise that its author may accept.
 //!
 //! Each warning has a name, such as `lazy/Stack::len`. The author accepts a warning by listing its
-//! name with a reason in the table `[accepted_warnings]` of exercise.toml.
+//! name with a reason in the table `[accepted_warnings]` of exercise.toml. Warnings with the same
+//! message are printed as one, under a pattern such as `lazy/*` that accepts them all.
 
 use std::collections::BTreeMap;
 use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
+use crate::names::list_some;
+use moulinette_course::config::matches_pattern;
 use moulinette_model::exercise::Exercise;
 
 /// The name that accepts full marks for wholly lazy work or for the starter. Unless it is accepted,
 /// such work makes the exercise invalid by passing every check.
 pub(super) const FULL_MARKS: &str = "lazy-work/full-marks";
+
+/// The most lines of details that one warning shows.
+const MAX_DETAILS: usize = 8;
 
 /// A weakness of an exercise, which does not make the exercise invalid.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -20,8 +26,10 @@ pub(super) struct Warning {
     /// The key that accepts the warning, as `KIND/SUBJECT`. The name has no line numbers or
     /// figures, so that it survives edits.
     name: String,
-    /// The weakness and its remedy.
+    /// The weakness and its remedy, in words that suit every subject.
     message: String,
+    /// The facts that are particular to the subject.
+    detail: Option<String>,
 }
 
 impl Warning {
@@ -30,15 +38,18 @@ impl Warning {
         Self {
             name: format!("{kind}/{subject}"),
             message: message.to_string(),
+            detail: None,
         }
     }
 
-    /// Returns the warning that the acceptance of [`FULL_MARKS`] matches.
-    pub(super) fn full_marks() -> Self {
-        Self {
-            name: FULL_MARKS.to_owned(),
-            message: "lazy work gets full marks".to_owned(),
-        }
+    /// Adds the facts that are particular to the subject, such as a line or a figure.
+    pub(super) fn with_detail(mut self, detail: impl ToString) -> Self {
+        self.detail = Some(detail.to_string());
+        self
+    }
+
+    fn subject(&self) -> &str {
+        self.name.split_once('/').unwrap_or_default().1
     }
 }
 
@@ -71,13 +82,19 @@ impl Warnings {
     ) -> Self {
         let mut stale = Vec::new();
         for name in accepted.keys() {
-            let is_found = found.iter().any(|warning| warning.name == *name);
+            let is_found = found
+                .iter()
+                .any(|warning| matches_pattern(name, &warning.name));
             if is_complete && !is_found {
                 stale.push(name.clone());
             }
         }
 
-        found.retain(|warning| !accepted.contains_key(&warning.name));
+        found.retain(|warning| {
+            !accepted
+                .keys()
+                .any(|name| matches_pattern(name, &warning.name))
+        });
         Self {
             open: found,
             stale,
@@ -89,22 +106,71 @@ impl Warnings {
     pub fn lines(&self) -> Vec<String> {
         let path = &self.settings_path;
 
-        let mut lines = Vec::new();
-        for Warning { name, message } in &self.open {
-            lines.push(format!("warning {name:?}: {message}"));
+        let mut groups: Vec<Vec<&Warning>> = Vec::new();
+        for warning in &self.open {
+            match groups
+                .iter_mut()
+                .find(|it| it[0].message == warning.message)
+            {
+                Some(group) => group.push(warning),
+                None => groups.push(vec![warning]),
+            }
         }
-        if let Some(first) = self.open.first() {
-            let advice = describe_line(&first.name, path);
+
+        let mut lines = Vec::new();
+        for group in &groups {
+            lines.push(format!(
+                "warning {:?}: {}",
+                name_group(group),
+                group[0].message
+            ));
+            lines.extend(list_subjects(group));
+        }
+        if let Some(first) = groups.first() {
+            let advice = describe_line(&name_group(first), path);
             lines.push(format!("to accept a warning, {advice}"));
         }
 
-        for name in &self.stale {
+        if !self.stale.is_empty() {
+            let names = self.stale.join("`, `");
             lines.push(format!(
-                "warning: {path} accepts {name:?}, but there is no such warning; remove that line"
+                "warning: {path} accepts warnings that do not occur; remove `{names}`"
             ));
         }
         lines
     }
+}
+
+/// Returns the name or the pattern that accepts a `group` of warnings with the same message.
+fn name_group(group: &[&Warning]) -> String {
+    let name = &group[0].name;
+    if group.iter().all(|warning| warning.name == *name) {
+        return name.clone();
+    }
+
+    let (kind, _) = name.split_once('/').unwrap_or_default();
+    format!("{kind}/*")
+}
+
+/// Returns the indented lines that name the subjects of a `group` of warnings.
+fn list_subjects(group: &[&Warning]) -> Vec<String> {
+    let mut lines = Vec::new();
+    let mut others = Vec::new();
+    for warning in group {
+        match &warning.detail {
+            Some(detail) if lines.len() < MAX_DETAILS => {
+                lines.push(format!("  `{}`: {detail}", warning.subject()))
+            }
+            _ => others.push(warning.subject()),
+        }
+    }
+
+    others.dedup();
+    if group.len() > 1 && !others.is_empty() {
+        let start = if lines.is_empty() { "for" } else { "also" };
+        lines.push(format!("  {start} {}", list_some(others)));
+    }
+    lines
 }
 
 fn settings_path(exercise: &Exercise) -> String {
@@ -145,9 +211,24 @@ mod tests {
 
     #[test]
     fn only_a_complete_run_reports_a_stale_acceptance() {
-        let accepted = ["lazy/len", "lazy/gone"];
+        let accepted = ["lazy/len", "lazy/gone", "step/*"];
 
         assert_eq!(lines(&accepted, false), [""; 0]);
-        assert!(lines(&accepted, true)[0].contains(r#"accepts "lazy/gone", but"#));
+        assert!(lines(&accepted, true)[0].ends_with("remove `lazy/gone`, `step/*`"));
+    }
+
+    #[test]
+    fn one_cause_gives_one_warning_that_is_accepted_once() {
+        let found = Vec::from_iter((0..50).map(|it| Warning::new("critical", it, "no reason")));
+        let print =
+            |accepted| Warnings::compare(&accepted, found.clone(), true, String::new()).lines();
+
+        let lines = print(BTreeMap::new());
+        assert_eq!(lines.len(), 3);
+        assert_eq!(lines[0], r#"warning "critical/*": no reason"#);
+        assert!(lines[1].ends_with("`7` and 42 more"));
+
+        let accepted = [("critical/*".to_owned(), "a reason".to_owned())];
+        assert_eq!(print(accepted.into()), [""; 0]);
     }
 }

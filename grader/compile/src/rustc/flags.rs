@@ -19,6 +19,14 @@ pub(super) const MEASURED: &str = "-Cdebug-assertions=off";
 /// The flag for the crates of an exercise with `optimised = true`.
 pub(super) const OPTIMISED: &str = "-Copt-level=1";
 
+/// The flags that replace [`OPTIMISED`] in an exercise with cases. They are those of a contest's
+/// judge, and of `cargo build --release`.
+pub(super) const RELEASE: &[&str] = &[
+    "-Copt-level=3",
+    "-Cdebug-assertions=off",
+    "-Coverflow-checks=off",
+];
+
 /// The flag for a library with `async fn`. Without this flag, rustc generates each such function,
 /// and all generic code that the function calls, again in every program that polls the function's
 /// future.
@@ -33,6 +41,6 @@ pub(super) const DEBUG_INFO: &[&str] = &["-Cdebuginfo=1", "-Cstrip=none"];
 /// Returns a short digest of the compiler flags, which is part of the file names of the reference's
 /// stored programs.
 pub(crate) fn digest() -> String {
-    let flags = [COMMON, &[MEASURED, OPTIMISED]].concat().join(" ");
+    let flags = [COMMON, RELEASE, &[MEASURED, OPTIMISED]].concat().join(" ");
     blake3::hash(flags.as_bytes()).to_hex()[..8].to_owned()
 }

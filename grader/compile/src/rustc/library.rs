@@ -436,6 +436,11 @@ impl Builder<'_> {
 
         self.add_manifest_settings(&mut job, manifest, crates);
         self.add_cargo_variables(&mut job, manifest, unit.root);
+
+        // These flags override the manifest's profile.
+        if is_optimised && self.suite.has_cases {
+            job.args.extend(flags::RELEASE.iter().map(Into::into));
+        }
         if let Some(name) = unit.program {
             add_program_variables(&mut job, name);
         }

@@ -273,6 +273,9 @@ impl Testing<'_> {
             let output = self.without_temporary_names(&execution.printed());
             record.printed = printed::excerpt(&output);
             record.reason = self.explain_test(execution, &program.root).map(Box::new);
+        } else if record.verdict == Verdict::TimedOut && execution.outcome.truncated {
+            let output = self.without_temporary_names(&execution.printed());
+            record.printed = printed::start(output.as_bytes());
         }
         record
     }

@@ -25,6 +25,8 @@ pub(super) struct Capture {
     stderr_tail: Vec<u8>,
     channel: Vec<u8>,
     limit: usize,
+    max_stdout: Option<u64>,
+    max_stderr: Option<u64>,
     /// Whether the output must be complete, because it is parsed. That is so for a compiler and a
     /// judge.
     needs_all_output: bool,
@@ -45,6 +47,8 @@ impl Capture {
     pub(crate) fn new(job: &Job) -> Self {
         Self {
             limit: usize::try_from(job.limits.output).unwrap_or(usize::MAX),
+            max_stdout: job.max_stdout,
+            max_stderr: job.max_stderr,
             needs_all_output: job.profile != Profile::Run,
             ..Self::default()
         }
@@ -52,11 +56,14 @@ impl Capture {
 
     /// Appends as many of `bytes` as fit.
     pub(crate) fn push(&mut self, stream: Stream, bytes: &[u8]) {
-        let buffer = match stream {
-            Stream::Stdout => &mut self.stdout,
-            Stream::Stderr => &mut self.stderr,
-            Stream::Channel => &mut self.channel,
+        let (buffer, max_bytes) = match stream {
+            Stream::Stdout => (&mut self.stdout, self.max_stdout),
+            Stream::Stderr => (&mut self.stderr, self.max_stderr),
+            Stream::Channel => (&mut self.channel, None),
         };
+
+        let written = (buffer.len() + bytes.len()) as u64;
+        self.overflow |= max_bytes.is_some_and(|max| written > max);
 
         let room = self.limit - buffer.len();
         let (kept, surplus) = bytes.split_at(bytes.len().min(room));

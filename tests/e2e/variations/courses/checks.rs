@@ -299,10 +299,7 @@ fn verify_finds_weak_generators_and_rare_panics() {
 
     let verified = example.run("verify");
     let printed = verified.stdout + &verified.stderr;
-    assert_contains(
-        &printed,
-        "\"same-answer/constant\": the reference answers `7`",
-    );
+    assert_contains(&printed, "`constant`: `7` in");
     assert_contains(&printed, "\"rare-success/names/remove\"");
     assert_contains(&printed, "`rare` has a mistake: the reference panics");
 

@@ -58,25 +58,23 @@ fn weakly_tested_functions_are_named_until_they_are_accepted() {
 
     assert_eq!(
         warnings(&report),
-        ["lazy/sort", "lazy/square", "lazy/evens", "lazy/trim"],
+        ["lazy/*", "lazy-work/pass-mark"],
         "{report}"
     );
     let lines = [
-        // Of the eight tests, no constants pass `counts`, `finds`, and both tests of `is_even`.
-        "lazy work gets 62.5 %",
-        "sort\": this function (src/lib.rs:3) loses no points with the body `{}`",
-        "square\": this function (src/lib.rs:6) loses no points with the body `{ 1 }`",
-        "with the body `{ std::iter::once(0) }`",
-        "with the body `{ text.to_string() }`",
+        // Of the eight tests, no constants pass `counts`, and both tests of `is_even`.
+        "lazy work gets 75 %",
+        "`sort`: `{}` at src/lib.rs:3",
+        "`square`: `{ 1 }` at src/lib.rs:6",
+        "`evens`: `{ std::iter::once(0) }`",
+        "`trim`: `{ text.to_string() }`",
     ];
     assert_has(&report, &lines);
 
     accept(&example, "'lazy/sort' = 'Marked by hand.'");
     let report = example.run("verify --case lazy").expect(0).stdout;
-    assert_eq!(
-        warnings(&report),
-        ["lazy/square", "lazy/evens", "lazy/trim"]
-    );
+    assert!(!report.contains("`sort`: "), "{report}");
+    assert_has(&report, &["`square`: "]);
 }
 
 #[test]
@@ -88,7 +86,7 @@ fn full_marks_for_an_empty_main_must_be_accepted() {
 
     let report = example.run("verify").expect(1).stdout;
 
-    assert_eq!(warnings(&report), ["lazy/main", "lazy/case/empty"]);
+    assert_eq!(warnings(&report), [""; 0]);
     assert_has(&report, &["lazy work gets 100 %, with `main` as `{}`"]);
 
     accept(
@@ -96,8 +94,8 @@ fn full_marks_for_an_empty_main_must_be_accepted() {
         "'lazy-work/full-marks' = 'A first try.'\n'lazy/gone' = 'Old.'",
     );
     let report = example.run("verify").expect(0).stdout;
-    assert_has(&report, &["accepts \"lazy/gone\", but there is no such"]);
-    assert!(!report.contains("accepts \"lazy-work"), "{report}");
+    assert_has(&report, &["do not occur; remove `lazy/gone`"]);
+    assert!(!report.contains("lazy-work/"), "{report}");
 }
 
 #[test]
@@ -109,6 +107,40 @@ fn full_marks_without_any_call_must_be_accepted() {
 
     let report = example.run("verify --case lazy").expect(1).stdout;
 
-    assert_eq!(warnings(&report), ["lazy/double"]);
+    assert_eq!(warnings(&report), [""; 0]);
     assert_has(&report, &["lazy work gets full marks"]);
+}
+
+#[test]
+fn constant_answers_are_tried() {
+    let library = r#"use std::collections::HashMap;
+#[derive(Debug, PartialEq)] pub enum Shape { Line { ends: (i8, f32) }, Named(Box<String>, char) }
+pub fn fib(n: u64) -> u64 { if n < 2 { return n; } fib(n - 1) + fib(n - 2) }
+pub fn parse(text: &str) -> Option<Vec<Shape>> {
+    let line = Shape::Line { ends: (text.parse().ok()?, 0.5) };
+    Some(vec![line, Shape::Named(Box::new(text.into()), 'y')])
+}
+pub fn lengths(text: &str) -> HashMap<&str, usize> { text.split(' ').map(|it| (it, it.len())).collect() }
+pub fn tail(values: &mut [u8]) -> &[u8] { &values[1..] }"#;
+    let tests = r#"use lists::*;
+#[test] fn both() { assert_eq!((fib(10), tail(&mut [4, 5, 6])), (55, &[5, 6][..])); }
+#[test] fn parses() { assert_eq!(parse("-7").unwrap()[0], Shape::Line { ends: (-7, 0.5) }); }
+#[test] fn measures() { assert_eq!(lengths("a bcd")["bcd"], 3); }"#;
+    let example = course("", &[("src/lib.rs", library), ("tests/all.rs", tests)]);
+
+    let report = example.run("verify --case lazy").expect(0).stdout;
+
+    assert_has(&report, &["lazy work gets 100 %, with `fib` as `{ 55 }`"]);
+    assert_eq!(warnings(&report), ["lazy-work/full-marks"]);
+}
+
+#[test]
+fn doctest_of_an_item_that_nobody_was_asked_for_is_named() {
+    let library = "/// ```\n/// assert_eq!(lists::triple(2), 6);\n/// ```\n\
+        pub fn triple(n: u8) -> u8 { n * 3 }";
+    let example = course("", &[("src/lib.rs", library)]);
+
+    let report = example.run("verify").expect(0).stdout;
+
+    assert_has(&report, &["unknown-item/triple"]);
 }

@@ -137,7 +137,7 @@ fn edits_of_the_rubrics_leave_the_course_valid() {
         release = 2999-01-01T00:00:00Z";
     let warnings = [
         "reference/penalties",
-        "translation/rubrics/lists.toml",
+        "translation/*",
         "the template passes 1",
     ];
     verify_with("course.toml", rules, &warnings);

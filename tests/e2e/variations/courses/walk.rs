@@ -90,10 +90,10 @@ fn students_get_the_tests_and_the_author_learns_what_they_cannot_know() {
         ("tests::of_field", "items"),
         ("parts::of_module", "parts"),
     ] {
-        let warning = format!("\"unknown-item/spec/{test}\": the test needs `{item}`");
+        let warning = format!("`{item}`: needed by `spec/{test}`");
         assert!(report.contains(&warning), "{warning}: {report}");
     }
-    assert_eq!(report.matches("the test needs").count(), 3, "{report}");
+    assert_eq!(report.matches("needed by").count(), 3, "{report}");
 
     course.run("init work").expect(0);
     let read = |path: &str| fs::read_to_string(course.path().join(path)).unwrap();

@@ -7,11 +7,11 @@ use serde::Serialize;
 use yaml_rust2::Yaml;
 
 use super::flags;
-use super::metadata::parse_yaml;
+use super::metadata::{Metadata, parse_yaml};
 use crate::adopt::error::ProblemError;
 use crate::adopt::file_tree::read_files;
-use crate::adopt::names::list_some;
 use crate::adopt::{AdoptError, Files};
+use crate::names::list_some;
 use moulinette_model::comparison::CaseSettings;
 
 /// The folders of `data/` whose cases are judged. The others test the package's own validators.
@@ -44,9 +44,11 @@ struct Settings {
     comparison: CaseSettings,
 }
 
-/// Reads the folder `data` of the package at `root`. `problem_flags` are the validator's flags from
-/// `problem.yaml`, which come before the flags of a group.
-pub(super) fn read(root: &Path, problem_flags: &[String]) -> Result<Data, AdoptError> {
+/// Reads the folder `data` of the package at `root`.
+pub(super) fn read(root: &Path, metadata: &Metadata) -> Result<Data, AdoptError> {
+    if !root.join("data").is_dir() {
+        return Err(ProblemError::NoData.into());
+    }
     let mut files = read_files(&root.join("data"))?;
 
     let mut yaml = BTreeMap::new();
@@ -66,12 +68,20 @@ pub(super) fn read(root: &Path, problem_flags: &[String]) -> Result<Data, AdoptE
     for name in &names {
         move_case(name, &mut files, &mut cases);
 
-        let mut validator_flags = problem_flags.to_vec();
-        validator_flags.extend(find_setting(&yaml, name, &FLAG_KEYS)?);
+        // The flags of a package's own validator mean nothing to us.
+        let mut comparison = CaseSettings::default();
+        if metadata.validator.is_some() {
+            comparison.accept = Some("accept".to_owned());
+        } else {
+            let mut validator_flags = metadata.flags.clone();
+            validator_flags.extend(find_setting(&yaml, name, &FLAG_KEYS)?);
+            comparison = flags::to_comparison(&validator_flags)?;
+        }
+
         all_settings.push(Settings {
             status: "success",
             args: find_setting(&yaml, name, &["args"])?,
-            comparison: flags::to_comparison(&validator_flags)?,
+            comparison,
         });
     }
 
@@ -85,6 +95,11 @@ pub(super) fn read(root: &Path, problem_flags: &[String]) -> Result<Data, AdoptE
     }
 
     let mut remarks = Vec::new();
+    for folder in JUDGED_FOLDERS {
+        if !names.iter().any(|name| name.starts_with(folder)) {
+            remarks.push(format!("the package has no cases in `data/{folder}`"));
+        }
+    }
     if !files.is_empty() {
         let paths = list_some(files.keys().map(|path| format!("data/{path}")));
         remarks.push(format!(

@@ -6,6 +6,7 @@ use std::path::Path;
 use yaml_rust2::{Yaml, YamlLoader};
 
 use super::flags;
+use super::time_limit::TimeLimit;
 use crate::adopt::error::ProblemError;
 use crate::adopt::file_tree::{relative, walk};
 
@@ -37,6 +38,8 @@ pub(super) struct Metadata {
     pub(super) title: Option<String>,
     /// The flags of the validator that apply to all cases.
     pub(super) flags: Vec<String>,
+    /// The path or the name of the problem's own output validator.
+    pub(super) validator: Option<String>,
     /// Whether groups of cases earn scores.
     pub(super) is_scored: bool,
     pub(super) limits: Limits,
@@ -45,7 +48,7 @@ pub(super) struct Metadata {
 /// The limits that a problem sets, within the ranges that exercise.toml allows.
 #[derive(Debug, Clone, Copy)]
 pub(in crate::adopt) struct Limits {
-    pub(in crate::adopt) cpu_ms: Option<u64>,
+    pub(in crate::adopt) time: TimeLimit,
     pub(in crate::adopt) memory_mib: Option<u64>,
     pub(in crate::adopt) output_kib: u64,
 }
@@ -66,9 +69,6 @@ impl Metadata {
         if let Some(description) = find_unsupported_feature(root, &types, &domjudge) {
             return Err(ProblemError::unsupported(description));
         }
-        if let Some(program) = find_validator(root, &settings, &domjudge, has_type("custom")) {
-            return Err(ProblemError::Validator { program });
-        }
 
         // Kattis and DOMjudge each have a key of their own for the validator's flags.
         let mut validator_flags = read_words("validator_flags")?.unwrap_or_default();
@@ -78,8 +78,9 @@ impl Metadata {
         Ok(Self {
             title: read_title(&settings, &domjudge),
             flags: validator_flags,
+            validator: find_validator(root, &settings, &domjudge, has_type("custom")),
             is_scored: has_type("scoring"),
-            limits: read_limits(root, &settings["limits"], &domjudge)?,
+            limits: read_limits(root, &settings, &domjudge)?,
         })
     }
 }
@@ -129,10 +130,8 @@ fn find_validator(root: &Path, settings: &Yaml, domjudge: &str, is_custom: bool)
     }
 
     // In later versions of the format, the presence of the folder is enough.
-    let version = flags::to_text(&settings["problem_format_version"]);
-    let is_legacy = version.is_none_or(|name| name.starts_with("legacy"));
     let mut folders = vec![root.join("output_validator")];
-    if is_custom || !is_legacy {
+    if is_custom || !is_legacy(settings) {
         folders.push(root.join("output_validators"));
     }
 
@@ -145,11 +144,26 @@ fn find_validator(root: &Path, settings: &Yaml, domjudge: &str, is_custom: bool)
     is_custom.then(|| "validation: custom".to_owned())
 }
 
-fn read_limits(root: &Path, limits: &Yaml, domjudge: &str) -> Result<Limits, ProblemError> {
-    let read_stated = |key: &str| {
-        let words = flags::read_words(SETTINGS, limits, key)?.unwrap_or_default();
+fn is_legacy(settings: &Yaml) -> bool {
+    let version = flags::to_text(&settings["problem_format_version"]);
+    version.is_none_or(|name| name.starts_with("legacy"))
+}
+
+fn read_limits(root: &Path, settings: &Yaml, domjudge: &str) -> Result<Limits, ProblemError> {
+    let limits = &settings["limits"];
+    let read_number = |table: &Yaml, key: &str| {
+        let words = flags::read_words(SETTINGS, table, key)?.unwrap_or_default();
         parse_limit(SETTINGS, &words.join(" "))
     };
+    let read_stated = |key: &str| read_number(limits, key);
+
+    // The defaults are those of the format.
+    let multiplier = if is_legacy(settings) {
+        read_stated("time_multiplier")?.unwrap_or(5.0)
+    } else {
+        read_number(&limits["time_multipliers"], "ac_to_time_limit")?.unwrap_or(2.0)
+    };
+    let resolution = read_stated("time_resolution")?.unwrap_or(1.0);
 
     // The time limit may be in any of three files. `problem.yaml` wins.
     let in_settings = find_value(domjudge, "timelimit").unwrap_or_default();
@@ -162,7 +176,11 @@ fn read_limits(root: &Path, limits: &Yaml, domjudge: &str) -> Result<Limits, Pro
     let output_mib = read_stated("output")?.unwrap_or(DEFAULT_OUTPUT_MIB);
 
     Ok(Limits {
-        cpu_ms: seconds.map(|seconds| ((seconds * 1000.0) as u64).clamp(10, 600_000)),
+        time: TimeLimit {
+            stated: seconds,
+            multiplier,
+            resolution,
+        },
         memory_mib: memory_mib.map(|mib| (mib as u64).clamp(16, 4096)),
         output_kib: ((output_mib * 1024.0) as u64).clamp(1, 16_384),
     })

@@ -40,7 +40,7 @@ fn flags_and_limits_become_settings() {
     assert_eq!(problem.comparison.compare, Some(Mode::Tokens));
     assert_eq!(problem.comparison.ignore_case, Some(true));
     assert_eq!(problem.comparison.tolerance, Some(Tolerance::Both(1e-6)));
-    assert_eq!(problem.limits.cpu_ms, Some(1500));
+    assert_eq!(problem.limits.time.stated, Some(1.5));
     assert_eq!(problem.limits.memory_mib, Some(64));
     assert_eq!(read(&problem, "cases/sample/1.stdout"), "2");
     assert!(problem.remarks.concat().contains("data/secret/1.desc"));
@@ -98,6 +98,7 @@ fn parts_that_students_will_lack_are_named() {
 
     let remarks = convert(&files).unwrap().remarks.concat();
 
+    assert!(remarks.contains("no cases in `data/secret/`"), "{remarks}");
     assert!(remarks.contains("`{{NAME}}`"), "{remarks}");
     assert!(remarks.contains("`attachments/words.txt`"), "{remarks}");
 }
@@ -140,4 +141,41 @@ fn package_in_an_archive_is_found_and_read() {
 
     let problem = Problem::read(&packages[0]).unwrap();
     assert!(read(&problem, "Cargo.toml").contains("\"problem-2-sums\""));
+}
+
+#[test]
+fn time_limit_follows_the_rule_of_the_format() {
+    let table = [
+        ("", 0.0, 1000),
+        ("", 0.5, 3000),
+        ("limits: {time_multiplier: 10}", 0.5, 5000),
+        (
+            "problem_format_version: 2023-07\nlimits: {time_resolution: 0.5}",
+            0.6,
+            1500,
+        ),
+        ("limits: {time_limit: 1.5}", 0.7, 1500),
+        ("limits: {time_limit: 1.5}", 0.8, 2000),
+    ];
+
+    for (settings, slowest, expected) in table {
+        let problem = convert(&[("problem.yaml", settings)]).unwrap();
+        assert_eq!(
+            problem.limits.time.choose(slowest).0,
+            expected,
+            "{settings}"
+        );
+    }
+}
+
+#[test]
+fn all_missing_parts_are_named_at_once() {
+    let folder = tempfile::tempdir().unwrap();
+    fs::write(folder.path().join("problem.yaml"), "validation: custom").unwrap();
+
+    let message = Problem::read(folder.path()).unwrap_err().to_string();
+
+    for part in ["no solution in Rust", "checks.rs", "no `.in` file"] {
+        assert!(message.contains(part), "{message}");
+    }
 }

@@ -16,7 +16,7 @@ use moulinette_model::points::Points;
 use moulinette_model::scope::Scope;
 use moulinette_model::verdict::Verdict;
 
-/// The search may run `BASE_RUNS + RUNS_PER_CHECK * checks` checks in all.
+/// Each climb may run `BASE_RUNS + RUNS_PER_CHECK * checks` checks in all.
 const RUNS_PER_CHECK: usize = 2;
 const BASE_RUNS: usize = 100;
 /// A sample of checks is sized to include about this many checks that the best solution passes.
@@ -40,11 +40,14 @@ pub(super) async fn find(experiment: &Experiment<'_>) -> Result<Option<Findings>
     }
 
     let mut search = Search::new(experiment);
-    let best = search.climb().await?;
+    let plain = search.find_without_answers().await?;
+    // A check that only an answer of the reference passes has the warning `same-answer`.
+    let fooled = search.fooled();
+    let best = search.improve_with_answers(plain).await?;
     let mut findings = Findings {
         bodies: best.earning.clone(),
         passes: best.passes.clone(),
-        fooled: search.fooled(),
+        fooled,
     };
     if !needs_ordinary_build(experiment, &best) {
         return Ok(Some(findings));
@@ -123,7 +126,7 @@ struct Observation {
 }
 
 /// The results of one wholly lazy solution in the combined program.
-#[derive(Default)]
+#[derive(Default, Clone)]
 struct Attempt {
     solution: Solution,
     passes: Passes,
@@ -157,15 +160,55 @@ impl<'e> Search<'e> {
         Self {
             experiment,
             observations: BTreeMap::new(),
-            runs_left: BASE_RUNS + RUNS_PER_CHECK * experiment.counted.len(),
+            runs_left: 0,
         }
     }
 
-    /// Returns the best attempt that changes of single functions lead to.
-    async fn climb(&mut self) -> Result<Attempt, RunError> {
+    /// Returns the best attempt that repeats no answer of the reference.
+    async fn find_without_answers(&mut self) -> Result<Attempt, RunError> {
+        let functions = &self.experiment.subject.functions;
         let combined = self.experiment.combined();
         let emptiest = combined.iter().map(|(&index, bodies)| (index, bodies[0]));
-        let mut best = self.attempt(emptiest.collect()).await?;
+        let start = self.attempt(emptiest.collect()).await?;
+        self.climb(start, |index, body| !functions[index].is_answer(body))
+            .await
+    }
+
+    /// Returns an attempt with answers of the reference if that earns more, and otherwise `plain`.
+    async fn improve_with_answers(&mut self, plain: Attempt) -> Result<Attempt, RunError> {
+        let functions = &self.experiment.subject.functions;
+        let combined = self.experiment.combined();
+
+        // A check may need the answers of several functions at once.
+        let mut answers = plain.solution.clone();
+        for (&index, bodies) in combined {
+            if let Some(&body) = bodies.iter().find(|it| functions[index].is_answer(**it)) {
+                answers.insert(index, body);
+            }
+        }
+        if answers == plain.solution {
+            return Ok(plain);
+        }
+
+        let mut start = self.attempt(answers).await?;
+        if start.rank() < plain.rank() {
+            start = plain.clone();
+        }
+        let is_tried =
+            |index: usize, body| functions[index].is_answer(body) || plain.solution[&index] == body;
+        let best = self.climb(start, is_tried).await?;
+        Ok(if best.mark > plain.mark { best } else { plain })
+    }
+
+    /// Returns the best attempt that changes of single functions in `best` lead to. `is_tried`
+    /// selects the changes by the indices of a function and of a body.
+    async fn climb(
+        &mut self,
+        mut best: Attempt,
+        is_tried: impl Fn(usize, usize) -> bool,
+    ) -> Result<Attempt, RunError> {
+        let combined = self.experiment.combined();
+        self.runs_left = BASE_RUNS + RUNS_PER_CHECK * self.experiment.counted.len();
 
         // Every function gets its second body before any gets its third, in case the runs end.
         let mut changes = Vec::new();
@@ -174,6 +217,7 @@ impl<'e> Search<'e> {
                 changes.push((position, function, body));
             }
         }
+        changes.retain(|&(_, function, body)| is_tried(function, body));
         changes.sort_unstable();
 
         loop {

@@ -11,7 +11,9 @@ use crate::verify::outline::{self, Bounds, source_text};
 mod named;
 
 /// The most bodies that are proposed for one function.
-pub(super) const MAX_BODIES: usize = 32;
+pub(super) const MAX_BODIES: usize = 34;
+/// The number of those bodies that are reserved for answers of the reference.
+pub(super) const MAX_ANSWERS: usize = 2;
 /// The most constants of one type. Tuples and maps would otherwise have too many.
 const MAX_CONSTANTS: usize = 18;
 /// Types that are nested more deeply get only their default value. This ends recursive types.
@@ -42,7 +44,7 @@ impl Proposer<'_> {
             values.extend(texts(&["std::process::exit(1)", "std::process::exit(2)"]));
         }
         values.retain(|value| !self.is_recursive(value));
-        values.truncate(MAX_BODIES - 1);
+        values.truncate(MAX_BODIES - MAX_ANSWERS - 1);
         values.push("panic!()".to_owned());
 
         let mut bodies = Vec::new();

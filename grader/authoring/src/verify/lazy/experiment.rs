@@ -34,6 +34,8 @@ pub(super) struct Subject<'a> {
     pub(super) package: &'a Package,
     pub(super) rules: &'a CourseRules,
     pub(super) reference: Sources,
+    /// The root file of each target.
+    pub(super) roots: Vec<&'a str>,
     pub(super) functions: Vec<Function>,
 }
 
@@ -173,6 +175,7 @@ impl<'a> Experiment<'a> {
                 Run {
                     verdict: Verdict::Failed,
                     calls: solution.keys().copied().collect(),
+                    answers: BTreeMap::new(),
                     ample_limit: Limit::FULL,
                 }
             }

@@ -16,7 +16,7 @@ use moulinette_submission::load::Sources;
 use moulinette_submission::sources::words;
 
 /// A function of the reference that the starter leaves to the student.
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub(super) struct Function {
     /// A name that is unique in the exercise, such as `Stack::len` or `<Id as Display>::fmt`.
     pub(super) name: String,
@@ -29,6 +29,11 @@ pub(super) struct Function {
     pub(super) location: Option<Body>,
     /// The lazy bodies to try, the emptiest first.
     pub(super) bodies: Vec<String>,
+    /// The index in `bodies` from which the bodies repeat answers of the reference.
+    first_answer: usize,
+    pub(super) is_async: bool,
+    /// Whether the function has no input, so that a constant may be right.
+    is_constant: bool,
     /// The reference's body, without comments and white space.
     solution: String,
     /// Whether the starter has the function too, so that it is no helper of the reference.
@@ -38,12 +43,17 @@ pub(super) struct Function {
 }
 
 impl Function {
+    /// Returns whether the body with this `index` repeats an answer of the reference.
+    pub(super) fn is_answer(&self, index: usize) -> bool {
+        index >= self.first_answer
+    }
+
     /// Returns whether the body with this `index` is right, although it looks lazy. The body may be
     /// the reference's own, the reference may return an empty value itself, or a constructor may
     /// store all its arguments in an empty value.
     pub(super) fn is_solved_by(&self, index: usize) -> bool {
         let body = &self.bodies[index];
-        if squeeze(body) == self.solution {
+        if squeeze(body) == self.solution || (self.is_constant && self.is_answer(index)) {
             return true;
         }
 
@@ -107,12 +117,16 @@ pub(super) fn find(
                 may_exit: has_cases && definition.name == "main",
             };
 
+            let bodies = proposer.bodies();
             functions.push(Function {
                 file: module.file.clone(),
                 line: signature.ident.span().start().line,
                 bytes,
                 location: Body::new(signature, definition.block, *depth),
-                bodies: proposer.bodies(),
+                first_answer: bodies.len(),
+                bodies,
+                is_async: signature.asyncness.is_some(),
+                is_constant: signature.inputs.is_empty() && signature.ident != "main",
                 solution: squeeze(&source_text(definition.block)),
                 is_in_starter: given.has_name(&definition.name),
                 constructor_arguments: constructor_arguments(signature),
@@ -230,7 +244,7 @@ fn squeeze(code: &str) -> String {
 
 /// Returns the modules below the `roots`, except those for tests. Each module comes with the number
 /// of inline modules between its items and the top of their file.
-fn read_modules(sources: &Sources, roots: &[&str]) -> Vec<(Module, usize)> {
+pub(super) fn read_modules(sources: &Sources, roots: &[&str]) -> Vec<(Module, usize)> {
     let parse_file: ParseFile<'_> = &|path| {
         // syn drops a byte order mark, which would shift all positions.
         let text = sources.files.get(path)?;

@@ -87,6 +87,8 @@ impl<'e> Trial<'e> {
         let details = &experiment.subject.functions[function];
         let mut bodies: Vec<usize> = bodies.iter().rev().copied().collect();
         bodies.retain(|body| !details.is_solved_by(*body));
+        // A helper of the reference may well be called with only one input.
+        bodies.retain(|body| details.is_in_starter || !details.is_answer(*body));
 
         // If the combined program disturbs a check, only an ordinary build can decide that check.
         let mut callers: Vec<_> = experiment.baseline.iter().collect();

@@ -42,6 +42,8 @@ pub(super) struct Run {
     pub(super) verdict: Verdict,
     /// The indices of the student's functions that were called.
     pub(super) calls: BTreeSet<usize>,
+    /// The texts that bodies have written into stamps, by the index of the function.
+    pub(super) answers: BTreeMap<usize, String>,
     /// The lowest limit that leaves this run a wide margin.
     pub(super) ample_limit: Limit,
 }
@@ -113,12 +115,18 @@ impl Program {
         let scope = Scope::Only(vec![check.clone()]);
         let results = self.builds[&limit].run_checks(&scope, &options).await?;
 
-        let stamps = trace.stamps().into_iter();
+        let stamps = trace.stamps();
         let mut run = Run {
             verdict: Verdict::NotRun,
-            calls: stamps.map(|version| version / MAX_BODIES).collect(),
+            calls: stamps.keys().map(|version| version / MAX_BODIES).collect(),
+            answers: BTreeMap::new(),
             ample_limit: Limit::FULL,
         };
+        for (version, text) in stamps {
+            if !text.is_empty() {
+                run.answers.insert(version / MAX_BODIES, text);
+            }
+        }
         if let RunResults::Graded { checks, .. } = results
             && let [record] = checks.as_slice()
         {
@@ -135,7 +143,7 @@ impl Program {
 }
 
 /// Returns the number of the metamutant's version that gives a function one of its bodies.
-fn version(function: usize, body: usize) -> usize {
+pub(super) fn version(function: usize, body: usize) -> usize {
     function * MAX_BODIES + body
 }
 

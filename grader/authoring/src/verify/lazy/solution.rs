@@ -48,7 +48,7 @@ pub(super) fn describe(functions: &[Function], solution: &Solution) -> String {
 }
 
 /// Cuts off a long `body`, such as the literal of a nested struct.
-fn shorten(body: &str) -> String {
+pub(super) fn shorten(body: &str) -> String {
     const MAX_CHARS: usize = 50;
 
     match body.char_indices().nth(MAX_CHARS) {

@@ -31,30 +31,44 @@ impl Study {
             warnings: self.warnings,
             ..Summary::default()
         };
+        let mut mark = mark_of_starter(package, rules, starter);
         if let Some(best) = &self.best {
-            summary.line = Some(describe(best, mark_of_starter(package, rules, starter)));
+            summary.line = Some(describe(best, mark));
+            mark = mark.max(best.mark);
         }
 
         // A starter that passes everything is reported with the other faults of starters.
         let exercise = &package.exercise;
-        let has_full_marks = self
-            .best
-            .as_ref()
-            .is_some_and(|best| best.mark >= Points::FULL);
-        let passes_every_check = self.best.is_some_and(|best| best.passes_every_check);
         let is_accepted = exercise.accepted_warnings.contains_key(FULL_MARKS);
-        if is_accepted && (passes_every_check || passes_all(starter)) {
-            summary.warnings.push(Warning::full_marks());
-        } else if passes_every_check && !passes_all(starter) {
+        if passes_all(starter) && !is_accepted {
+            return summary;
+        }
+
+        let best = self.best.as_ref();
+        let passes_every_check =
+            passes_all(starter) || best.is_some_and(|it| it.passes_every_check);
+        if best.is_some_and(Best::is_invalidating) && !is_accepted {
             let advice = warnings::describe_acceptance(FULL_MARKS, exercise);
             let message = format!(
                 "lazy work gets full marks; strengthen the checks (after editing adopted crates, \
                  repeat `new course`), or {advice}"
             );
             summary.problem = Some(Problem::new(format!("exercises/{}", exercise.id), message));
-        } else if has_full_marks && !passes_every_check {
-            // A check notices the lazy work, and the instructor may give that check any points.
-            summary.warnings.push(Warning::full_marks());
+        } else if passes_every_check || mark >= Points::FULL {
+            let message =
+                "lazy work gets full marks; give points to checks that need other answers";
+            summary
+                .warnings
+                .push(Warning::new("lazy-work", "full-marks", message));
+        } else if mark >= rules.pass_mark && mark > Points::ZERO {
+            let message = format!(
+                "lazy work gets {mark} %, and the pass mark is {} %; give more points to checks \
+                 that need other answers",
+                rules.pass_mark
+            );
+            summary
+                .warnings
+                .push(Warning::new("lazy-work", "pass-mark", message));
         }
         summary
     }

@@ -51,6 +51,10 @@ impl<'s> Types<'s> {
         self.definitions.get(name).copied()
     }
 
+    pub(super) fn definitions(&self) -> impl Iterator<Item = &'s Item> {
+        self.definitions.values().copied()
+    }
+
     pub(super) fn has_default(&self, name: &str) -> bool {
         self.with_default.contains(name)
     }

@@ -11,7 +11,7 @@ use sandbox::{Job, Outcome, Profile, Resource, Termination};
 
 use super::accept::Acceptor;
 use super::comparison::{self, PANIC_STATUS};
-use super::output::{Destination, Difference, Outputs};
+use super::output::{Destination, Difference, Outputs, show_start};
 use super::{Execution, Lookup, Runnable, Testing, printed, written_files};
 use crate::run::RunError;
 use crate::run::check_run::CheckRun;
@@ -42,34 +42,16 @@ const ANSWER_VARIES: &str = "the reference's output varies between runs; correct
 const STATUS_VARIES: &str = "the reference's exit status varies between runs; correct the \
     reference, or give the case a `status`";
 
-/// The most bytes that a program may print on the streams that are compared. A stream without a
-/// limit is cut off, and never fails the case.
-struct OutputLimits {
-    stdout: Option<u64>,
-    stderr: Option<u64>,
-}
+/// Makes `job` stop if it prints too much on a stream that `case` compares. Any other stream is only
+/// cut off, so that debugging output never fails a case.
+fn limit_output(job: &mut Job, case: &Case) {
+    let spare = job.limits.output;
+    let limit_for = |expected: &[u8]| spare + LENGTH_FACTOR * expected.len() as u64;
+    let answer_limit = case.needs_output().then_some(MAX_FILE_BYTES);
 
-impl OutputLimits {
-    /// Returns the limits of `case`. `spare` is the exercise's limit on output, in bytes.
-    fn of(case: &Case, spare: u64) -> Self {
-        let limit_for = |expected: &[u8]| spare + LENGTH_FACTOR * expected.len() as u64;
-        let answer_limit = case.needs_output().then_some(MAX_FILE_BYTES);
-        Self {
-            stdout: case.output().map(limit_for).or(answer_limit),
-            stderr: case.error_output().map(limit_for),
-        }
-    }
-
-    fn largest(&self) -> u64 {
-        self.stdout.max(self.stderr).unwrap_or(0)
-    }
-
-    fn is_exceeded(&self, outcome: &Outcome) -> bool {
-        let exceeds = |stream: &[u8], limit: Option<u64>| {
-            limit.is_some_and(|limit| stream.len() as u64 > limit)
-        };
-        exceeds(&outcome.stdout, self.stdout) || exceeds(&outcome.stderr, self.stderr)
-    }
+    job.max_stdout = case.output().map(limit_for).or(answer_limit);
+    job.max_stderr = case.error_output().map(limit_for);
+    job.limits.output = job.max_stdout.max(job.max_stderr).unwrap_or(spare);
 }
 
 impl Testing<'_> {
@@ -114,7 +96,7 @@ impl Testing<'_> {
         };
 
         // Only a program that has exited is compared. After a timeout or a crash, the amount of
-        // output would vary from run to run.
+        // output would vary from run to run, so only the start of a long output is shown.
         if let Termination::Exited(status) = outcome.termination {
             let stderr = self.standard_error(outcome);
             let difference =
@@ -139,6 +121,10 @@ impl Testing<'_> {
             let mebibytes = MAX_FILE_BYTES >> 20;
             record.detail =
                 format!("the output is too large: an answer has at most {mebibytes} MiB");
+        } else if printed::is_long(&outcome.stdout) {
+            transcript.actual = show_start(&outcome.stdout);
+        } else if printed::is_long(&outcome.stderr) {
+            record.printed = printed::start(self.standard_error(outcome).as_bytes());
         }
 
         record.transcript = Some(Box::new(transcript));
@@ -167,10 +153,7 @@ impl Testing<'_> {
         job.main_stack = Some(job.limits.memory);
         job.network = exercise.network;
         job.children = exercise.starts_programs();
-
-        // One more byte is kept, to tell a stream that is too long from a stream that just fits.
-        let allowed = OutputLimits::of(case, job.limits.output);
-        job.limits.output = allowed.largest().max(job.limits.output) + 1;
+        limit_output(&mut job, case);
 
         // The program gets the exercise's variables from `[cargo]`, and the seed that fixes the
         // order of its hash maps.
@@ -182,15 +165,7 @@ impl Testing<'_> {
 
         // The last argument of `supervise` is a token that the harness sends back to prove a test's
         // result. The program of a case has no harness, so any value will do.
-        let mut execution = self.supervise(job, limits, 0)?;
-
-        // Output that was cut off cannot be compared.
-        let outcome = &mut execution.outcome;
-        let has_exited = matches!(outcome.termination, Termination::Exited(_));
-        if has_exited && allowed.is_exceeded(outcome) {
-            outcome.termination = Termination::Exhausted(Resource::Output);
-        }
-        Ok(execution)
+        self.supervise(job, limits, 0)
     }
 
     /// Creates the working directory of `case`, with a copy of the Cargo package without secret

@@ -24,7 +24,15 @@ pub(super) fn excerpt(output: &str) -> String {
     kept.join("\n")
 }
 
-/// Returns the first lines of a case's `input`, shortened for a report.
+/// Returns whether `output` has more lines than a report shows, or fills the lowest output limit.
+pub(super) fn is_long(output: &[u8]) -> bool {
+    const LOWEST_LIMIT_BYTES: usize = 1024;
+
+    let lines = output.split(|byte| *byte == b'\n');
+    output.len() >= LOWEST_LIMIT_BYTES || lines.count() > MAX_LINES + 1
+}
+
+/// Returns the first lines of a case's `input` or of an output, shortened for a report.
 pub(super) fn start(input: &[u8]) -> String {
     let text = String::from_utf8_lossy(input);
     let mut lines = text.lines();
