@@ -60,6 +60,7 @@ pub(super) fn run(args: &RescoreArgs, common: &Common) -> Result<Exit, CliError>
     let ungraded_count = if args.apply {
         update::finish(&mut pending, &catalog, "rescore", &exports, common)?
     } else {
+        pending.review_export(exports.review(), &catalog.rules);
         let (text, ungraded_count) = pending.preview(&catalog)?;
         output::print(&sanitize(&text))?;
         output::print("Nothing was written. Add `--apply` to use these marks.")?;

@@ -1,7 +1,7 @@
 //! The command `sync`, which fetches uploads from Moodle, grades them and sends the reports back.
 
 use std::io;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -35,7 +35,7 @@ pub(super) struct SyncArgs {
     /// Show the grades that would be sent
     #[arg(long)]
     grades: bool,
-    /// Send the grades, and the final reports of students who can upload no more
+    /// Send the grades, each with its final report
     #[arg(long, requires = "grades")]
     apply: bool,
     /// Also send marks of these kinds, which are otherwise left out
@@ -108,6 +108,28 @@ pub(super) fn run(args: &SyncArgs, common: &Common) -> Result<Exit, CliError> {
         log(&format!("`{}` is up to date.", args.dir.display()));
     }
     Ok(Exit::Done)
+}
+
+/// Brings the synced class in `dir` up to date. `given` is an address that the user has given,
+/// whose token also serves the classes on the same site.
+pub(super) fn catch_up(
+    dir: &Path,
+    given: Option<&Address>,
+    sandbox: SandboxArg,
+    common: &Common,
+) -> Result<(), CliError> {
+    let confirmed = given.map(|given| moulinette_moodle::recall_assignment_beside(dir, given));
+    let args = SyncArgs {
+        dir: dir.to_owned(),
+        moodle: confirmed.transpose()?.map(|(address, _)| address),
+        every: None,
+        grades: false,
+        apply: false,
+        export_anyway: Vec::new(),
+        jobs: None,
+        sandbox,
+    };
+    run(&args, common).map(drop)
 }
 
 /// Fails unless `sync` created `class`, and the options fit the class.

@@ -5,8 +5,9 @@ use std::path::PathBuf;
 use clap::Args;
 
 use super::export::ExportArgs;
-use super::{CliError, Common, Exit, class_course, output, selection, session, update};
-use moulinette_cohort::{Concern, Student, Term};
+use super::{CliError, Common, Exit, SandboxArg};
+use super::{class_course, output, selection, session, sync, update};
+use moulinette_cohort::{Class, Concern, Student, Term};
 use moulinette_course::Course;
 use moulinette_course::catalog::read_rules;
 use moulinette_model::ids::ExerciseId;
@@ -31,6 +32,12 @@ pub(super) struct TermArgs {
     /// Send the totals and the statements to Moodle
     #[arg(long, requires = "moodle")]
     apply: bool,
+    /// Use the recorded marks of synced classes, without reading Moodle first
+    #[arg(long, conflicts_with = "moodle")]
+    no_sync: bool,
+    /// How to isolate the new uploads of synced classes
+    #[arg(long, value_name = "MODE", default_value = "strict")]
+    sandbox: SandboxArg,
     #[command(flatten)]
     exports: ExportArgs,
 }
@@ -53,6 +60,10 @@ pub(super) fn run(args: &TermArgs, common: &Common) -> Result<Exit, CliError> {
         None => None,
     };
 
+    if !args.no_sync {
+        sync_classes(args, common)?;
+    }
+
     // Load the course twice. The classes are opened with `course`, which ignores `--rubrics`. The
     // rules of the term come from `edited`, which has the files of `--rubrics` applied.
     let without_rubrics = Common {
@@ -72,9 +83,8 @@ pub(super) fn run(args: &TermArgs, common: &Common) -> Result<Exit, CliError> {
     };
     let mut term = Term::open(&args.classes, &course, &edited, &read_catalog)?;
     term.language = common.lang.unwrap_or(term.language);
-    if let Some(address) = &args.moodle {
+    if args.moodle.is_some() {
         term.hold_back_unsent_marks()?;
-        moulinette_moodle::hold_back_outdated_totals(&mut term, address)?;
     }
     let mut totals = term.totals()?;
 
@@ -99,12 +109,6 @@ pub(super) fn run(args: &TermArgs, common: &Common) -> Result<Exit, CliError> {
         update::count_grades(&totals.rows),
         args.output.display()
     )))?;
-
-    if args.moodle.is_none() && term.has_synced_class() {
-        output::print(
-            "Moodle was not read, so uploads and grades since a class's last `sync` are missing.",
-        )?;
-    }
 
     // The feedback that a student gets in an export is their statement: the page with their marks
     // for the term, which `publish` wrote above.
@@ -136,4 +140,20 @@ pub(super) fn run(args: &TermArgs, common: &Common) -> Result<Exit, CliError> {
     output::print(&update::attention(&totals.attention))?;
     sent?;
     exported.map(|()| Exit::Done)
+}
+
+/// Brings the term's synced classes up to date.
+fn sync_classes(args: &TermArgs, common: &Common) -> Result<(), CliError> {
+    for dir in &args.classes {
+        if dir.is_dir() && Class::open(dir)?.state.is_synced() {
+            sync::catch_up(dir, args.moodle.as_ref(), args.sandbox, common).inspect_err(|_| {
+                let advice = format!(
+                    "`{}` could not be synced; `--no-sync` uses its recorded marks, but sends no totals",
+                    dir.display()
+                );
+                output::warn(&advice, common);
+            })?;
+        }
+    }
+    Ok(())
 }

@@ -153,9 +153,7 @@ pub(super) fn finish(
         output::print(text).map_err(|error| io::Error::other(error.message().to_owned()))
     };
 
-    // Pass the LMS's grade files along, so that the class's outputs can list marks that conflict
-    // with grades already in those files.
-    update.export_review = Some(exports.review());
+    update.review_export(exports.review(), &catalog.rules);
     let published = update.finish(catalog, command, announce)?;
     output::print(&sanitize(&summary(published.class, &published.rows)))?;
 

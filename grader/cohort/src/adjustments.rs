@@ -19,6 +19,7 @@ use moulinette_model::adjustment::{Adjustment, Change, Choice, Decisions};
 use moulinette_model::scale::Scale;
 
 mod conversion;
+mod teachers_grade;
 
 /// The reason why `adjustments.toml` cannot be used.
 #[derive(Debug, thiserror::Error)]
@@ -168,8 +169,7 @@ pub(super) fn choice(
 /// from 1. The number is `None` for an absentee.
 ///
 /// Also returns a remark for the instructor on each decision that does not apply because it was
-/// made for other work. An adjustment that names an earlier attempt with `attempt = N` gets a
-/// remark too, but that remark holds nothing back.
+/// made for other work. A teacher's grade in Moodle that applies is the last adjustment.
 pub(super) fn select(
     class: &Class,
     decisions: &Decisions,
@@ -177,7 +177,12 @@ pub(super) fn select(
     number: Option<usize>,
 ) -> Result<(Vec<Adjustment>, Vec<Attention>), CohortError> {
     let state = &class.state;
-    let version = state.version_of(student, number);
+
+    // An absentee may have an upload that the instructor has not accepted.
+    let version = match number {
+        Some(_) => state.version_of(student, number),
+        None => state.last_version(student),
+    };
 
     // The instructor's choice names an attempt by number. `choice` returns `None` if that number
     // has since come to mean another upload.
@@ -207,11 +212,23 @@ pub(super) fn select(
             attention.push(report_other_work(&description, &work, number));
         } else if judged.is_empty() {
             attention.push(report_renumbered(&description));
-        } else if let (Some(named), Some(counted)) = (adjustment.attempt, number)
-            && named < counted
-        {
-            attention.push(report_later_attempt(&description, named, counted));
+        } else if let (Some(named), Some(counted)) = (adjustment.attempt, number) {
+            // If the best attempt counts, a penalty can also make an earlier attempt the best.
+            let is_penalty = matches!(adjustment.change, Change::Subtract(_));
+            let is_chosen = choice(state, decisions, student) == Some(Choice::Attempt(counted));
+            let would_end = named < counted || (is_penalty && !is_chosen);
+
+            let has_successor = adjustments_of(student, decisions)
+                .iter()
+                .any(|other| other.attempt == number && describe(other) == describe(adjustment));
+            if would_end && !has_successor {
+                attention.push(report_other_attempt(&description, named, counted));
+            }
         }
+    }
+
+    if let Some(grade) = state.teachers_grades.get(&student.id) {
+        attention.push(grade.apply(class, decisions, student, &mut applied)?);
     }
     Ok((applied, attention))
 }
@@ -227,10 +244,10 @@ pub(super) fn sets_mark(
     let sets_whole_mark = |adjustment: &Adjustment| {
         matches!(adjustment.change, Change::Set(_)) && adjustment.exercise.is_none()
     };
-    if !adjustments_of(student, decisions)
+    let has_adjustment = adjustments_of(student, decisions)
         .iter()
-        .any(sets_whole_mark)
-    {
+        .any(sets_whole_mark);
+    if !has_adjustment && !class.state.teachers_grades.contains_key(&student.id) {
         return false;
     }
 
@@ -238,7 +255,7 @@ pub(super) fn sets_mark(
     selected.is_ok_and(|(applied, _)| applied.iter().any(sets_whole_mark))
 }
 
-fn adjustments_of<'a>(student: &Student, decisions: &'a Decisions) -> &'a [Adjustment] {
+pub(super) fn adjustments_of<'a>(student: &Student, decisions: &'a Decisions) -> &'a [Adjustment] {
     match decisions.adjustments.get(student.id.as_str()) {
         Some(adjustments) => adjustments,
         None => &[],
@@ -261,14 +278,14 @@ fn report_other_work(adjustment: &str, work: &str, counted: Option<usize>) -> At
     Attention::new(Concern::Decision, text)
 }
 
-/// Reports an `adjustment` for the attempt `named`, which the later attempt `counted` has replaced.
-/// Otherwise a resubmission would end a penalty unnoticed.
-fn report_later_attempt(adjustment: &str, named: usize, counted: usize) -> Attention {
+/// Reports an `adjustment` for the attempt `named`, although the attempt `counted` counts. The mark
+/// waits, because a student could otherwise end a penalty by uploading again.
+fn report_other_attempt(adjustment: &str, named: usize, counted: usize) -> Attention {
     let text = format!(
-        "{adjustment} is for attempt {named} alone, but attempt {counted} counts; write \
-         `attempt = {counted}` in {ADJUSTMENTS} if the adjustment should still apply"
+        "{adjustment} is for attempt {named} alone, but attempt {counted} counts; repeat the \
+         adjustment with `attempt = {counted}` in {ADJUSTMENTS} to keep it, or else delete it"
     );
-    Attention::new(Concern::Attempts, text)
+    Attention::new(Concern::Decision, text)
 }
 
 fn report_renumbered(decision: &str) -> Attention {
@@ -309,7 +326,7 @@ fn name_adjustment(student: &Student, adjustment: &Adjustment) -> String {
 }
 
 /// Describes an adjustment briefly, as in `ex00 +5` or `mark 80`.
-fn describe(adjustment: &Adjustment) -> String {
+pub(super) fn describe(adjustment: &Adjustment) -> String {
     let change = match adjustment.change {
         Change::Add(points) => format!("+{}", points.number()),
         Change::Subtract(points) => format!("-{}", points.number()),

@@ -40,6 +40,8 @@ pub enum Concern {
     Time,
     /// The roster has a gap or a mistake.
     Roster,
+    /// A teacher has entered a grade in Moodle.
+    Teacher,
     /// A report leaves out the hidden checks, because the work is not due yet.
     Withheld,
     /// A part of the input had no effect, or an output that the instructor edited was moved to

@@ -12,6 +12,8 @@ use moulinette_model::dates;
 
 /// The `source` of a `Change` to a student's team, upload or dates.
 pub(super) const ROSTER: &str = "roster";
+/// The `source` of a `Change` to a grade that a teacher has entered.
+pub(super) const MOODLE: &str = "grade in Moodle";
 /// The `source` of a `Change` that concerns the class as a whole.
 pub(super) const CLASS: &str = "class";
 /// The `source` of a `Change` to the deductions that markers share.
@@ -100,7 +102,7 @@ impl Change {
     pub(crate) fn is_personal(&self) -> bool {
         matches!(
             self.source.as_str(),
-            ROSTER | ADJUSTMENTS | HAND_MARKS | MARKS
+            ROSTER | ADJUSTMENTS | HAND_MARKS | MARKS | MOODLE
         )
     }
 

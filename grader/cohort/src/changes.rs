@@ -5,8 +5,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::change::{CLASS, Change, MATCHED, ROSTER};
+use super::change::{CLASS, Change, MATCHED, MOODLE, ROSTER};
 use super::layout::ADJUSTMENTS;
+use super::teachers_grades::TeachersGrade;
 use super::{ClassState, Student, StudentId};
 use moulinette_course::Course;
 
@@ -35,6 +36,20 @@ pub(super) fn between(old: &ClassState, new: &ClassState) -> Vec<Change> {
 
     changes.extend(in_students(old, new));
     changes
+}
+
+/// Returns the differences between the `old` and the `new` grades that teachers have entered.
+pub(super) fn in_teachers_grades(
+    old: &BTreeMap<StudentId, TeachersGrade>,
+    new: &BTreeMap<StudentId, TeachersGrade>,
+) -> Vec<Change> {
+    let [old, new]: [Values; 2] = [old, new].map(|grades| {
+        let entries = grades.iter();
+        entries
+            .map(|(id, grade)| (format!("{id} by a teacher"), grade.to_string()))
+            .collect()
+    });
+    compare(MOODLE, &old, &new)
 }
 
 /// Returns whether the file `name`, such as `ex00.toml`, is for an exercise that the class grades.

@@ -20,7 +20,7 @@ pub(super) mod tests;
 
 use std::path::Path;
 
-use super::{Attention, CohortError, Row};
+use super::{Attention, CohortError, Row, Student, StudentId};
 
 pub use super::ledger::write_export as write;
 pub use canvas::{Gradebook, GradebookError};
@@ -28,8 +28,8 @@ pub(super) use disputes::Dispute;
 pub use feedback::{Report, write_feedback};
 pub use history::History;
 pub use moodle::{Worksheet, WorksheetError};
-pub(super) use online::read_sent_marks;
 pub use online::{Decision, SentGrades, ShownGrade, match_rows};
+pub(super) use online::{read_online_disputes, read_sent_marks};
 
 /// The name under which the history of the grades sent through Moodle's web services is stored.
 const SERVICES: &str = "moodle-grades";
@@ -49,7 +49,7 @@ pub enum Withheld {
     Unsubmitted,
     /// Marks of work that is late by the course's due date, but on time in Moodle
     Late,
-    /// Marks that would replace a grade which was given in the LMS
+    /// Marks whose grade was cleared in the LMS, or conflicts with a grade there
     Overwrite,
 }
 
@@ -66,6 +66,18 @@ pub struct Review {
 }
 
 impl Review {
+    /// Returns the dispute, if any, of each of `students` whom Moodle's worksheet lists. The times
+    /// are those that the worksheet shows, read as UTC.
+    pub(super) fn list_worksheet_disputes(
+        &self,
+        students: &[&Student],
+    ) -> Vec<(StudentId, Option<Dispute>)> {
+        match &self.worksheet {
+            Some(worksheet) => worksheet.table.list_disputes(students),
+            None => Vec::new(),
+        }
+    }
+
     /// Returns a remark for each student whose mark conflicts with the LMS and is not exported.
     /// Each remark comes with the index of the student in `rows`.
     pub(super) fn remarks(&self, rows: &[Row<'_>]) -> Vec<(usize, Attention)> {

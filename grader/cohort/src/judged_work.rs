@@ -50,6 +50,12 @@ impl ClassState {
         }
     }
 
+    /// Returns the version of the student's last upload, or [`NO_UPLOAD`].
+    pub(super) fn last_version(&self, student: &Student) -> String {
+        let last = self.attempt_versions(student).pop();
+        last.unwrap_or_else(|| NO_UPLOAD.to_owned())
+    }
+
     /// Returns the versions of the student's attempts, in the order of their numbers.
     pub(super) fn attempt_versions(&self, student: &Student) -> Vec<String> {
         let uploads = student

@@ -77,6 +77,7 @@ mod storage;
 mod student;
 mod sync_reports;
 pub mod synced;
+mod teachers_grades;
 mod term;
 mod time;
 mod update;

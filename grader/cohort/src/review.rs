@@ -29,6 +29,7 @@ pub(super) fn review(scorer: &Scorer<'_>, entry: &mut Entry<'_>) {
     // `review` functions below gives one more remark or none.
     let mut items = student.attention.clone();
     items.extend(review_status(row));
+    items.extend(review_moodle(row));
 
     // `card` is the scorecard of the attempt that counts, and `row.attempt` is its number.
     if let Some(card) = &entry.card {
@@ -220,6 +221,22 @@ fn review_team(state: &ClassState, student: &Student) -> Option<Attention> {
         former.id, student.team
     );
     Some(Attention::new(Concern::Roster, text))
+}
+
+/// Returns remarks on the facts in Moodle that the mark in `row` may not reflect.
+fn review_moodle(row: &Row<'_>) -> Vec<Attention> {
+    let mut items = Vec::new();
+    if row.student.has_early_files && row.days_late > 0 && !row.is_set_by_hand {
+        let text = "the submission was saved after the due date, but its files are older; if the \
+                    work was on time, grant an extension in Moodle";
+        items.push(Attention::new(Concern::Time, text));
+    }
+    if row.student.is_excluded && row.status != Status::Excused {
+        let text = "Moodle's gradebook excludes or drops this grade; if the mark should not count \
+                    for the term, excuse the student in adjustments.toml";
+        items.push(Attention::new(Concern::Conflict, text));
+    }
+    items
 }
 
 /// Returns a remark with the reason for the student's status, unless the status is `graded` or

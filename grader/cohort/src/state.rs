@@ -12,6 +12,7 @@ use super::judgement::Judgements;
 use super::marker_files::MarkerFiles;
 use super::rubrics::Rubrics;
 use super::storage::StateFormat;
+use super::teachers_grades::TeachersGrade;
 use super::{Attempt, Concern, Platform, Roster, Status, Student, StudentId, Upload};
 use moulinette_course::catalog::Catalog;
 use moulinette_course::checks;
@@ -69,6 +70,12 @@ pub struct ClassState {
     pub(super) regrades: BTreeMap<String, u32>,
     /// The text of `adjustments.toml`.
     pub(super) adjustments: String,
+    /// The grades that teachers have entered in Moodle.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub(super) teachers_grades: BTreeMap<StudentId, TeachersGrade>,
+    /// The time at which `sync` first sent a final report, by Moodle's clock.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) first_final_report: Option<Timestamp>,
     /// The text of `hand-marks.csv`.
     pub(super) hand_marks: String,
     /// The texts of the files in `marks/`.

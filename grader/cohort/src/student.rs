@@ -98,6 +98,15 @@ pub struct Student {
     /// Whether `sync` found a reason not to trust the student's mark, which `attention` gives.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub(crate) is_held_back: bool,
+    /// In a synced class, the latest due date of the student and of any teammate.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) last_due: Option<Timestamp>,
+    /// Whether the last upload was saved in Moodle after the due date, but has only older files.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) has_early_files: bool,
+    /// Whether Moodle's gradebook leaves the student's grade out of its total.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) is_excluded: bool,
     /// In a synced class, the index of the student's last upload, even if it could not be read.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) last_synced_upload: Option<usize>,

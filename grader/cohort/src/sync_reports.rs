@@ -79,6 +79,17 @@ impl<'a> Reports<'a> {
         Some(Row::recorded(student, outcome, &self.scorer.catalog.rules))
     }
 
+    /// Returns a name for the work that the student's mark is for. The name changes with each upload
+    /// that may count.
+    pub fn name_marked_work(&self, student: &Student) -> String {
+        let state = &self.scorer.class.state;
+        let counted = state.marks.get(&student.id).map(|outcome| &outcome.upload);
+
+        let mut attempts = student.attempts.clone();
+        attempts.retain(|attempt| !state.needs_acceptance(student, attempt));
+        digest(&(counted, attempts))
+    }
+
     /// Returns a digest of everything that the student's interim or final report depends on. The
     /// digest is much quicker to compute than the report.
     pub fn digest_inputs(&self, student: &'a Student, is_final: bool) -> String {
@@ -91,6 +102,7 @@ impl<'a> Reports<'a> {
             (&student.name, student.due, self.is_withheld(student)),
             upload.map(|upload| (upload.stamp(), state.regrades.get(&upload.key))),
             outcome.map(|outcome| outcome.status),
+            self.scorer.has_unaccepted_upload(student).ok(),
         );
         let private = is_final.then_some((&self.private_inputs, outcome));
         digest(&(public, private))
@@ -145,6 +157,10 @@ impl<'a> Reports<'a> {
             let version = upload.found.version.as_str();
             let note = msg!("note-several-versions", version = version);
             grading.session.notes.push(note);
+        }
+
+        if self.scorer.has_unaccepted_upload(student)? {
+            grading.session.notes.push(msg!("note-not-accepted"));
         }
 
         let mut card = grading.score(&self.public, &self.scorer.rules_of(student, 0));

@@ -21,8 +21,8 @@ use crate::found::Stamp;
 use crate::moodle::{Stage, Status};
 use crate::roster::Line;
 use crate::storage::{self, Remedy};
+use crate::{Attempt, Roster, Student, StudentId, Upload};
 use crate::{Attention, Author, Class, ClassState, CohortError, Concern, Found, Input, Platform};
-use crate::{Roster, Student, StudentId, Upload};
 use moulinette_course::catalog::Catalog;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::message::Message;
@@ -53,23 +53,16 @@ pub struct Participant {
     pub stage: Stage,
     /// The student's due date in Moodle, if it is later than the course's.
     pub due: Option<Timestamp>,
+    /// The latest due date of the student and of any teammate, in Moodle or in the course.
+    pub last_due: Option<Timestamp>,
+    /// Whether the latest upload was saved after the due date, but has only older files.
+    pub has_early_files: bool,
+    /// Whether the gradebook leaves the student's grade out of its total.
+    pub is_excluded: bool,
     /// The time by which the latest upload missed Moodle's due date, if it did.
     pub delay: Option<SignedDuration>,
     /// The reason why the student's mark cannot be trusted yet, with its remedy.
     pub doubt: Option<String>,
-}
-
-/// The facts about a [`Participant`] that the last `sync` has recorded in the class.
-#[derive(Debug, Clone)]
-pub struct RecordedParticipant {
-    /// The [`Stamp::owner`] of the student's uploads.
-    pub owner: String,
-    /// The status of the latest attempt.
-    pub stage: Stage,
-    /// The student's due date in Moodle, if it was later than the course's.
-    pub due: Option<Timestamp>,
-    /// Whether `sync` had a doubt about the student.
-    pub is_held_back: bool,
 }
 
 impl Participant {
@@ -90,6 +83,9 @@ impl Participant {
             email: self.email.clone(),
             team: self.team.clone(),
             on_roster: true,
+            last_due: self.last_due,
+            has_early_files: self.has_early_files,
+            is_excluded: self.is_excluded,
             ..Student::default()
         };
 
@@ -164,17 +160,11 @@ impl ClassState {
         Some(&line.student.id)
     }
 
-    /// Returns what the last `sync` has recorded about the Moodle user with the ID `user`.
-    pub fn recall_user(&self, user: u64) -> Option<RecordedParticipant> {
-        let mut lines = self.roster.as_ref()?.lines.iter();
-        let line = lines.find(|line| line.moodle_user == Some(user))?;
-        let status = line.moodle.as_ref()?;
-        Some(RecordedParticipant {
-            owner: line.upload.clone(),
-            stage: status.stage,
-            due: status.due,
-            is_held_back: line.student.is_held_back,
-        })
+    /// Returns whether `attempt` counts only if the instructor accepts it: the upload is past the
+    /// student's due date, and its author may have seen somebody's final report.
+    pub(crate) fn needs_acceptance(&self, student: &Student, attempt: &Attempt) -> bool {
+        let latest_safe_time = self.first_final_report.max(student.last_due);
+        self.first_final_report.is_some() && attempt.submitted_at > latest_safe_time
     }
 
     /// Returns the ID of each student of a synced class, by Moodle's ID of the user.

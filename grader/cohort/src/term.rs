@@ -3,16 +3,14 @@
 //! Classes are only read. Their recorded marks count, except that work on which free late days are
 //! spent is scored again from its stored results.
 
-use std::collections::BTreeSet;
 use std::error::Error;
 use std::path::PathBuf;
 
 use super::entry::{self, Scorer};
-use super::{Attention, AttentionList, Class, ClassState, CohortError, Concern, Row, Status};
-use super::{StudentId, export};
+use super::export;
+use super::{Attention, AttentionList, ClassState, CohortError, Concern, Row, Status};
 use moulinette_course::Course;
 use moulinette_course::catalog::Catalog;
-use moulinette_model::advise;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::language::Language;
 use moulinette_model::rules::CourseRules;
@@ -196,60 +194,11 @@ impl Term {
         parts
     }
 
-    /// Returns whether `sync` created any of the term's classes.
-    pub fn has_synced_class(&self) -> bool {
-        let mut assignments = self.assignments.iter();
-        assignments.any(|graded| graded.class.state.is_synced())
-    }
-
-    /// Holds back the total of each student who has a mark in a synced class whose grade was not
-    /// sent. Such a student may still upload, and a total would show the results of secret tests.
-    /// Call this before computing totals that go straight to Moodle.
+    /// Makes each mark of a synced class pending whose grade was not sent, because a total would
+    /// show the results of secret tests. Call this before computing totals that go to Moodle.
     pub fn hold_back_unsent_marks(&mut self) -> Result<(), CohortError> {
-        for (index, graded) in self.assignments.iter().enumerate() {
-            let unsent = graded.list_unsent_marks()?;
-            let reason = format!(
-                "{}: the student's present mark has not been sent as a grade, so the total waits; \
-                 run `{}` first",
-                graded.name,
-                advise!("sync {} --grades --apply", graded.class.dir.display())
-            );
-
-            for person in &mut self.people {
-                if person.places[index].is_some_and(|place| unsent.contains(&place)) {
-                    person.student.hold_back(&reason);
-                }
-            }
-        }
-        Ok(())
-    }
-
-    /// Holds back the total of each student for whom a synced class is out of date. `list_outdated`
-    /// compares one class, which has the given rules, with Moodle, and returns those students.
-    pub fn hold_back_outdated<E>(
-        &mut self,
-        list_outdated: impl Fn(&Class, &CourseRules) -> Result<BTreeSet<StudentId>, E>,
-    ) -> Result<(), E> {
-        for (index, graded) in self.assignments.iter().enumerate() {
-            let class = &graded.class;
-            if !class.state.is_synced() {
-                continue;
-            }
-
-            let outdated = list_outdated(class, &graded.rules)?;
-            let reason = format!(
-                "{}: the student's upload, due date or grade has changed in Moodle since the last \
-                 `sync`, so the total waits; run `{}` first",
-                graded.name,
-                advise!("sync {} --grades --apply", class.dir.display())
-            );
-
-            let is_outdated = |place: usize| outdated.contains(&class.state.students[place].id);
-            for person in &mut self.people {
-                if person.places[index].is_some_and(is_outdated) {
-                    person.student.hold_back(&reason);
-                }
-            }
+        for graded in &mut self.assignments {
+            graded.hold_back_unsent_marks()?;
         }
         Ok(())
     }

@@ -21,6 +21,7 @@ mod prepare;
 mod restore;
 mod suggestions;
 mod synced;
+mod teachers_grades;
 
 pub(super) use error::UpdateError;
 pub use synced::News;
@@ -33,7 +34,7 @@ pub struct Update {
     pub confirmed: bool,
     /// The LMS's grade files to which the new marks will be exported, for finding conflicts with
     /// grades that they already hold.
-    pub export_review: Option<export::Review>,
+    export_review: Option<export::Review>,
     /// The state that `class.json` has on disk, or `None` for a new class.
     saved: Option<ClassState>,
     /// The number of the state that is being restored, if this is `history --restore`.

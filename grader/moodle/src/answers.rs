@@ -34,7 +34,6 @@ pub(crate) struct Settings {
     #[serde(default)]
     pub(crate) gradepenalty: u8,
     pub(crate) duedate: i64,
-    pub(crate) cutoffdate: i64,
     pub(crate) submissiondrafts: u8,
     pub(crate) sendstudentnotifications: u8,
     pub(crate) teamsubmission: u8,
@@ -125,15 +124,12 @@ pub(crate) struct Person {
 #[derive(Debug, Deserialize)]
 pub(crate) struct Dates {
     pub(crate) duedate: i64,
-    pub(crate) cutoffdate: i64,
 }
 
 /// An element of the answer to `mod_assign_get_user_flags`.
 #[derive(Debug, Clone, Default, Deserialize)]
 pub(crate) struct Flags {
     pub(crate) userid: u64,
-    /// Whether a teacher prevents changes to the submission.
-    pub(crate) locked: u8,
     pub(crate) extensionduedate: i64,
     pub(crate) workflowstate: Option<String>,
 }
@@ -159,6 +155,11 @@ pub(crate) struct GradeItem {
     pub(crate) iteminstance: Option<u64>,
     pub(crate) itemnumber: Option<u64>,
     pub(crate) graderaw: Option<f64>,
+    pub(crate) gradedategraded: Option<i64>,
+    /// The grade as a percentage with the item's number of decimals, such as `72.00 %`.
+    percentageformatted: Option<String>,
+    /// The grade's part in the total, unless the grade simply counts.
+    status: Option<String>,
     pub(crate) gradeishidden: Option<bool>,
     pub(crate) gradeislocked: Option<bool>,
     pub(crate) gradeisoverridden: Option<bool>,
@@ -178,10 +179,6 @@ pub(crate) struct Status {
 pub(crate) struct LastAttempt {
     pub(crate) submission: Option<Submission>,
     pub(crate) teamsubmission: Option<Submission>,
-    /// Whether the student could upload now, if the student had no override.
-    pub(crate) caneditowner: bool,
-    /// Whether a teacher prevents changes to the submission.
-    pub(crate) locked: bool,
     pub(crate) extensionduedate: Option<i64>,
     /// Under a marking workflow, the state in that workflow.
     pub(crate) gradingstatus: String,
@@ -270,6 +267,18 @@ impl Grade {
 }
 
 impl GradeItem {
+    /// Returns whether the grade is excluded from the total, or dropped as one of the lowest.
+    pub(crate) fn is_excluded(&self) -> bool {
+        self.status.as_deref() == Some("dropped")
+    }
+
+    /// Returns the number of decimals with which Moodle shows the grade, if the entry tells.
+    pub(crate) fn decimals(&self) -> Option<usize> {
+        let number = self.percentageformatted.as_ref()?.strip_suffix('%')?.trim();
+        let parts = number.split_once(|c: char| !c.is_ascii_digit());
+        Some(parts.map_or(0, |(_, decimals)| decimals.len()))
+    }
+
     /// Returns whether the gradebook has a lock or an override.
     pub(crate) fn is_locked(&self) -> bool {
         self.gradeislocked == Some(true) || self.gradeisoverridden == Some(true)

@@ -13,7 +13,6 @@ use moulinette_cohort::{Class, Stamp, StudentId, Upload};
 use moulinette_course::catalog::Catalog;
 
 mod class_grades;
-mod closing;
 mod fetching;
 mod reading;
 mod recording;

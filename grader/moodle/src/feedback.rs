@@ -48,7 +48,7 @@ pub(crate) enum Delivery {
 pub(crate) const UNRELEASED: &str = "the marking workflow hides feedback until it is released";
 pub(crate) const HIDDEN: &str = "the grade is hidden in the gradebook, which hides feedback too";
 const LOCKED: &str = "the grade is locked or overridden, so a report could use up an attempt";
-const LARGE_FILE: &str = "a teacher's feedback file is larger than the assignment's \"Maximum \
+pub(crate) const LARGE_FILE: &str = "a teacher's feedback file is larger than the assignment's \"Maximum \
     submission size\", so Moodle might drop that file; raise the limit";
 const NO_FILES: &str = "the feedback type \"Feedback files\" is turned off";
 
@@ -277,6 +277,18 @@ pub(crate) fn download_teachers_files(
         }
     }
     Ok(files)
+}
+
+/// Returns whether `given` has a teacher's file whose size rules out a report.
+pub(crate) fn has_large_teachers_file(
+    moodle: &Connection,
+    given: &Given,
+) -> Result<bool, SyncError> {
+    let mut large = given.clone();
+    large
+        .files
+        .retain(|file| file.filesize > moodle.settings.safe_file_size());
+    Ok(!download_teachers_files(moodle, &large)?.is_empty())
 }
 
 /// Replaces the feedback files of `attempt` with the draft area `item`.

@@ -13,7 +13,10 @@ use moulinette_cohort::synced::Participant;
 use moulinette_cohort::{Row, StudentId};
 
 mod plan;
+mod release;
 mod write;
+
+pub(crate) use release::Release;
 
 /// The instructor's choices for sending grades.
 #[derive(Debug, Clone, Default)]
@@ -33,6 +36,8 @@ pub(crate) struct Sender<'a> {
     pub(crate) sending: &'a Sending,
     pub(crate) participants: &'a BTreeMap<u64, Participant>,
     pub(crate) rows: BTreeMap<u64, &'a Row<'a>>,
+    /// `None` for the totals of a term, which have no due date.
+    pub(crate) release: Option<Release>,
 }
 
 /// The result of sending grades.
@@ -71,6 +76,7 @@ impl Sender<'_> {
         if !writes.is_empty() {
             self.moodle.refuse_rubric()?;
         }
+        self.name_running_extensions()?;
         self.announce(&writes, outcome.graded.len());
         if !self.sending.applies {
             return Ok(outcome);
@@ -116,11 +122,17 @@ impl Sender<'_> {
     /// Stores which students may now get a final report: those of `writes`, and those whose grade is
     /// `unchanged`. This comes before the writes, so that it holds even if the run is killed.
     fn remember(&self, writes: &[Write], unchanged: &BTreeSet<u64>) -> Result<(), SyncError> {
-        let mut memory = Memory::open(self.dir, &self.moodle.client.address)?;
-        memory.graded.extend(unchanged);
-        for write in writes {
-            memory.graded.extend(&write.users);
+        let Some(release) = &self.release else {
+            return Ok(());
+        };
 
+        let mut memory = Memory::open(self.dir, &self.moodle.client.address)?;
+        let written = writes.iter().flat_map(|write| &write.users);
+        for user in written.chain(unchanged) {
+            memory.graded.insert(*user, release.work[user].clone());
+        }
+
+        for write in writes {
             // A grade for a whole group gives all members the report of the first member.
             if write.users.len() > 1 {
                 memory.reports.retain(|user, _| !write.users.contains(user));

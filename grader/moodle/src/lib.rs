@@ -13,10 +13,9 @@
 //! | Ask what is new, or read everything | `snapshot`, `assignment`, `settings` |
 //! | Download the uploads that the class lacks | `fetching`, `fetch` |
 //! | Grade and record them | the [`Host`], and the crate `moulinette-cohort` |
-//! | Send the reports | `reports`, `closing`, `feedback`, `record` |
+//! | Send the reports | `reports`, `feedback`, `record` |
 //!
 //! `unattended.rs` repeats rounds, `grades.rs` sends grades, and `totals.rs` those of a term.
-//! `outdated.rs` first checks that the term's classes are up to date.
 //! Below all of them, `client.rs` speaks HTTP, and `api.rs` has one function for each call.
 
 mod address;
@@ -31,7 +30,6 @@ mod fetch;
 mod grades;
 mod host;
 mod memory;
-mod outdated;
 mod record;
 mod settings;
 mod snapshot;
@@ -48,7 +46,6 @@ pub use error::SyncError;
 pub use exchange::Exchange;
 pub use grades::Sending;
 pub use host::{Host, Log};
-pub use memory::recall_assignment;
-pub use outdated::hold_back_outdated_totals;
+pub use memory::{recall_assignment, recall_assignment_beside};
 pub use token::Token;
 pub use totals::send_totals;

@@ -4,9 +4,10 @@
 //! The list of reports only saves requests. If a crash loses an entry, the report's name in Moodle
 //! still shows that the report was sent.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::path::Path;
 
+use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
 use crate::{Address, SyncError, Token};
@@ -25,15 +26,17 @@ pub(crate) struct Memory {
     signature: String,
     /// The last report of each student.
     pub(crate) reports: BTreeMap<u64, SentReport>,
-    /// The students whose grade the instructor has told `sync` to send.
-    pub(crate) graded: BTreeSet<u64>,
+    /// The name of the work whose grade the instructor has told `sync` to send, for each student.
+    pub(crate) graded: BTreeMap<u64, String>,
+    /// The time at which the first final report was sent, by Moodle's clock.
+    pub(crate) first_final_report: Option<Timestamp>,
 }
 
 /// A report that a student has in Moodle.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub(crate) struct SentReport {
-    /// The digest of the upload's stamp.
-    pub(crate) upload: String,
+    /// The digest of the upload's stamp, unless Moodle has no upload.
+    pub(crate) upload: Option<String>,
     /// The digest of everything that the report depends on.
     pub(crate) inputs: String,
     pub(crate) is_final: bool,
@@ -55,7 +58,8 @@ impl Memory {
                 address: address.clone(),
                 signature: String::new(),
                 reports: BTreeMap::new(),
-                graded: BTreeSet::new(),
+                graded: BTreeMap::new(),
+                first_final_report: None,
             };
             memory.save(dir)?;
             return Ok(memory);
@@ -98,14 +102,14 @@ pub fn recall_assignment(dir: &Path) -> Result<Option<(Address, Token)>, SyncErr
 /// of another assignment, which the user gave.
 ///
 /// Fails unless both assignments are on one site, or the present token was used with the class.
-pub(crate) fn recall_assignment_beside(
+pub fn recall_assignment_beside(
     dir: &Path,
     given: &Address,
 ) -> Result<(Address, Token), SyncError> {
     let advice = advise!("sync {}", dir.display());
     let unknown = || {
         SyncError::Refused(format!(
-            "`{}` cannot be compared with its assignment in Moodle; run `{advice}` first",
+            "`{}` has no confirmed address in Moodle; run `{advice}` first",
             dir.display()
         ))
     };

@@ -2,6 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use jiff::Timestamp;
+
 use crate::answers::{self, File, Grade, GradeItem, Plugin, PreviousAttempt, Status, Submission};
 use crate::{Connection, SyncError};
 use moulinette_cohort::Stamp;
@@ -184,22 +186,34 @@ impl Record {
         let mut newest_first = (0..=latest).rev().filter_map(|attempt| self.grade(attempt));
         let grade = newest_first.find(|grade| grade.number().is_some());
 
+        let is_of_earlier_attempt = grade.is_some_and(|grade| grade.attemptnumber < latest);
+        let is_released = !self.is_unreleased(moodle) && !is_of_earlier_attempt;
         ShownGrade {
-            is_of_earlier_attempt: grade.is_some_and(|grade| grade.attemptnumber < latest),
-            ..show_grade(moodle, self.user, grade, entry)
+            is_of_earlier_attempt,
+            ..show_grade(moodle, self.user, grade, entry, is_released)
         }
     }
 }
 
 /// Describes `grade`, the grade of the latest attempt of `user`, whose `entry` in the gradebook may
-/// override it.
+/// override it. `is_released` says whether saving the grade would pass it on to the gradebook.
 pub(crate) fn show_grade(
     moodle: &Connection,
     user: u64,
     grade: Option<&Grade>,
     entry: &GradeItem,
+    is_released: bool,
 ) -> ShownGrade {
     let grader = grade.and_then(Grade::grader);
+    let saved_at = if entry.gradeisoverridden == Some(true) {
+        entry.gradedategraded
+    } else {
+        grade.map(|grade| grade.timemodified)
+    };
+
+    let is_visible =
+        is_released && !moodle.settings.is_blind() && entry.gradeishidden != Some(true);
+    let has_number = grade.and_then(Grade::number).is_some();
     ShownGrade {
         user,
         grade: grade.and_then(Grade::number),
@@ -208,6 +222,9 @@ pub(crate) fn show_grade(
         is_by_other: grader.is_some_and(|grader| grader != moodle.account),
         is_locked: entry.is_locked(),
         gradebook: entry.graderaw,
+        is_missing_in_gradebook: has_number && is_visible && entry.graderaw.is_none(),
+        graded_at: saved_at.and_then(|seconds| Timestamp::from_second(seconds).ok()),
+        decimals: entry.decimals(),
     }
 }
 

@@ -3,8 +3,6 @@
 use crate::SyncError;
 use crate::answers::Settings;
 use moulinette_course::catalog::Catalog;
-use moulinette_model::ids::ExerciseId;
-use moulinette_model::rules::CourseRules;
 
 /// The lowest limit on the size of a file that Moodle offers for a course, in bytes.
 const LOWEST_SIZE_LIMIT: u64 = 10_240;
@@ -54,10 +52,9 @@ impl Settings {
             self.submissiondrafts != 0,
             "drafts are not graded, so a student gets a report only after pressing \"Submit\"",
         );
-        let ends_with_submission = self.submissiondrafts != 0 && !self.has_attempt_after(0);
         add(
-            self.cutoffdate == 0 && !ends_with_submission,
-            "without a cut-off date students may upload again, and so get no final report",
+            self.is_enabled("assignsubmission", "onlinetext"),
+            "only files are fetched, so markers cannot read the online text",
         );
         add(
             self.reopens_after(0),
@@ -125,17 +122,9 @@ impl Settings {
 
 /// Returns the due dates of the exercises of `catalog`, earliest first, in seconds since 1970.
 pub(crate) fn list_due_dates(catalog: &Catalog) -> Vec<i64> {
-    list_due_dates_of(&catalog.rules, catalog.packages.keys())
-}
-
-/// Returns the due dates that `rules` give to `exercises`, earliest first, in seconds since 1970.
-pub(crate) fn list_due_dates_of<'a>(
-    rules: &CourseRules,
-    exercises: impl IntoIterator<Item = &'a ExerciseId>,
-) -> Vec<i64> {
     let mut dates = Vec::new();
-    for id in exercises {
-        dates.extend(rules.due(id).map(|date| date.as_second()));
+    for id in catalog.packages.keys() {
+        dates.extend(catalog.rules.due(id).map(|date| date.as_second()));
     }
     dates.sort_unstable();
     dates

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use jiff::{SignedDuration, Timestamp};
 
 use crate::answers::{self, Flags, GradeItem, Person, Submission};
-use crate::record::{self, Grades, OVERLAP, Record};
+use crate::record::{self, Grades, OVERLAP, RELEASED, Record};
 use crate::{Connection, SyncError};
 use moulinette_cohort::export::ShownGrade;
 use moulinette_cohort::synced::Participant;
@@ -128,12 +128,20 @@ impl Snapshot {
         user: u64,
     ) -> Result<ShownGrade, SyncError> {
         let attempt = self.attempt(user);
+        let is_released =
+            moodle.settings.markingworkflow == 0 || self.workflow_state(user) == RELEASED;
         let entry = match self.gradebook.entry(user) {
             Entry::Occupied(entry) => entry.into_mut(),
             Entry::Vacant(entry) => entry.insert(moodle.read_entry(user)?),
         };
 
-        let shown = record::show_grade(moodle, user, self.grades.get(user, attempt), entry);
+        let shown = record::show_grade(
+            moodle,
+            user,
+            self.grades.get(user, attempt),
+            entry,
+            is_released,
+        );
         let may_be_unlisted = attempt > 0 || entry.graderaw.is_some();
         if shown.grade.is_some() || !may_be_unlisted {
             return Ok(shown);
@@ -157,12 +165,16 @@ impl Snapshot {
             groups.insert(person.groupid);
         }
 
-        let mut participants = BTreeMap::new();
+        let mut participants: BTreeMap<u64, Participant> = BTreeMap::new();
         for (&user, person) in &self.people {
             let mut participant = Participant {
                 user,
                 owner: self.owner(user),
                 stage: self.stage(user),
+                is_excluded: self
+                    .gradebook
+                    .get(&user)
+                    .is_some_and(GradeItem::is_excluded),
                 ..Participant::default()
             };
 
@@ -184,7 +196,21 @@ impl Snapshot {
             }
 
             self.add_dates(&mut participant, moodle.settings.duedate, course_dates);
+
+            // A draft is handed in when it is submitted, however old its files are.
+            participant.has_early_files &= moodle.settings.submissiondrafts == 0;
             participants.insert(user, participant);
+        }
+
+        // Moodle does not say which member of a group has uploaded.
+        for members in self.members.values() {
+            let last_due = members
+                .iter()
+                .filter_map(|user| participants[user].last_due)
+                .max();
+            for &user in members {
+                participants.entry(user).or_default().last_due = last_due;
+            }
         }
         participants
     }
@@ -203,6 +229,11 @@ impl Snapshot {
         };
         let due = due.max(self.extension(user));
 
+        let last_due = due.max(course_dates.last().copied().unwrap_or(0));
+        if last_due != 0 {
+            participant.last_due = Timestamp::from_second(last_due).ok();
+        }
+
         // Moodle has one date for all exercises. Unless that date is the student's own, it must not
         // replace the earlier dates of some exercises.
         let course_due = if due > general_due {
@@ -218,6 +249,10 @@ impl Snapshot {
             && submission.timemodified > due
         {
             participant.delay = Some(SignedDuration::from_secs(submission.timemodified - due));
+
+            let files = answers::files_of(&submission.plugins);
+            let newest = files.map(|file| file.timemodified).max();
+            participant.has_early_files = newest.is_some_and(|time| time <= due);
         }
     }
 

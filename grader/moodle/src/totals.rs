@@ -57,6 +57,7 @@ pub fn send_totals(
         sending,
         participants: &participants,
         rows: matched.clone(),
+        release: None,
     };
     let mut outcome = sender.run()?;
     if !sending.applies {

@@ -13,6 +13,7 @@ use moulinette_model::attempts::AttemptRule;
 use moulinette_model::rules::CourseRules;
 use moulinette_score::scorecard::Scorecard;
 
+mod acceptance;
 mod manual;
 mod so_far;
 
@@ -81,6 +82,7 @@ impl<'a> Scorer<'a> {
         let number = entry.row.attempt;
         entry.row.is_set_by_hand =
             adjustments::sets_mark(self.class, &self.decisions, student, number);
+        self.review_acceptance(&mut entry)?;
 
         // Advice on adjustments needs the scale even for a student who has no mark.
         if entry.card.is_none() {
@@ -115,7 +117,7 @@ impl<'a> Scorer<'a> {
         // Score each attempt that may count under it.
         let choice = self.choice(student);
         let mut candidates = Vec::new();
-        for number in self.candidate_numbers(student, choice) {
+        for number in self.candidate_numbers(student, choice)? {
             candidates.push(self.mark_attempt(student, number, rules)?);
         }
 
@@ -139,13 +141,20 @@ impl<'a> Scorer<'a> {
     }
 
     /// Returns the numbers, from 1, of the attempts that may count under `choice`.
-    fn candidate_numbers(&self, student: &Student, choice: Choice) -> Vec<usize> {
+    fn candidate_numbers(
+        &self,
+        student: &Student,
+        choice: Choice,
+    ) -> Result<Vec<usize>, CohortError> {
         match choice {
-            Choice::Attempt(number) => vec![number],
+            Choice::Attempt(number) => Ok(vec![number]),
+            Choice::Rule(AttemptRule::Best) => self.list_accepted(student),
             Choice::Rule(AttemptRule::Latest) => {
-                attempts::latest(&student.attempts, &self.class.state.uploads)
+                let numbers = self.list_accepted(student)?;
+                let accepted = Vec::from_iter(numbers.iter().map(|&it| *student.attempt(it)));
+                let latest = attempts::latest(&accepted, &self.class.state.uploads);
+                Ok(latest.into_iter().map(|place| numbers[place - 1]).collect())
             }
-            Choice::Rule(AttemptRule::Best) => (1..=student.attempts.len()).collect(),
         }
     }
 
@@ -333,5 +342,11 @@ fn without_attempts(student: &Student) -> Entry<'_> {
     {
         return Entry::unmarked(student, Status::Failed, reason.clone());
     }
-    Entry::unmarked(student, Status::Absent, "no upload".to_owned())
+
+    let reason = if student.attempts.is_empty() {
+        "no upload"
+    } else {
+        "no accepted upload"
+    };
+    Entry::unmarked(student, Status::Absent, reason.to_owned())
 }

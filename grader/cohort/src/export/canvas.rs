@@ -72,7 +72,7 @@ impl Gradebook {
         kept_columns.push(grade_column);
         sheet.select(&kept_columns);
         Ok(Self {
-            table: Table::new(sheet, section_column + 1)?,
+            table: Table::new(sheet, section_column + 1, maximum)?,
             maximum,
             decimal_separator,
         })
@@ -118,9 +118,7 @@ impl Gradebook {
             }
         }
         self.table
-            .protect_grades(&mut recipients, allowed, self.maximum, |row| {
-                self.grade_of(row)
-            });
+            .protect_grades(&mut recipients, allowed, |row| self.grade_of(row));
         recipients
     }
 

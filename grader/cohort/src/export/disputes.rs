@@ -1,17 +1,19 @@
 //! Facts in the LMS that may contradict a student's mark: a grade that a teacher gave or cleared
 //! there, a lock, an override or an excuse.
 //!
-//! The rule is the same for every way of reading the LMS. Until the instructor has settled such a
-//! *dispute*, the class lists the student, and the student gets no total for the term.
+//! A teacher's grade in Moodle normally [becomes the mark](crate::teachers_grades), which settles
+//! such a *dispute*. Until a dispute is settled, the class lists the student, and the student gets
+//! no grade and no total for the term.
 
+use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
+use crate::teachers_grades::convert_to_mark;
 use crate::{Attention, Concern, Row, Status, StudentId};
 use moulinette_model::exact::Exact;
-use moulinette_model::points::Points;
 
 /// Describes a [`Cause::Withdrawal`].
-pub(super) const WITHDRAWN: &str = "the grade that was sent has been cleared in the LMS";
+pub(super) const WITHDRAWN: &str = "the grade has been cleared in the LMS";
 
 /// A fact about one student in the LMS that did not come from an export.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
@@ -23,7 +25,11 @@ pub(crate) struct Dispute {
     /// the LMS does not show it.
     pub(super) grade: Option<f64>,
     /// The LMS's grade for full points.
-    pub(super) maximum: f64,
+    pub(crate) maximum: f64,
+    /// The time at which the grade was last saved, if the LMS gives it.
+    pub(crate) graded_at: Option<Timestamp>,
+    /// The grade that was last exported, with its maximum.
+    pub(crate) last_sent: Option<(f64, f64)>,
 }
 
 /// The kind of a [`Dispute`].
@@ -33,15 +39,25 @@ pub(super) enum Cause {
     /// A teacher gave the grade.
     #[default]
     Grade,
-    /// A teacher cleared the grade that was exported.
+    /// A teacher gave the grade in Moodle's gradebook.
+    Override,
+    /// The LMS shows an earlier grade of ours, which a teacher may have put back.
+    EarlierGrade,
+    /// A teacher cleared the grade.
     Withdrawal,
-    /// The grade is locked or overridden in Moodle's gradebook.
+    /// Moodle's gradebook keeps a grade from changing, and that grade is ours or unknown.
     Lock,
     /// The student is excused in Canvas.
     Excuse,
 }
 
 impl Dispute {
+    /// Returns the grade, if a teacher has certainly chosen it.
+    pub(crate) fn teachers_grade(&self) -> Option<f64> {
+        let is_chosen = matches!(self.cause, Cause::Grade | Cause::Override);
+        self.grade.filter(|_| is_chosen)
+    }
+
     /// Returns whether the instructor need not decide anything, given the student's `row` of
     /// grades. That is so if the class excuses the student, or agrees with the LMS's grade. If that
     /// grade is unknown, an adjustment must set the mark.
@@ -56,15 +72,10 @@ impl Dispute {
         let Some(grade) = self.grade else {
             return row.is_set_by_hand;
         };
-        let Some(mark) = row.mark else {
-            // A term counts an absence as 0.
-            return row.status == Status::Absent && grade == 0.0;
-        };
 
-        // A mark can exceed the scale. Canvas accepts such a grade, but Moodle gets its maximum.
-        let maximum = Exact::decimal(self.maximum);
-        let to_grade = |mark| row.scale.convert(mark, row.pass_mark, &maximum).number();
-        grade == to_grade(mark) || grade == to_grade(mark.min(row.scale.maximum()))
+        // A term counts an absence as 0.
+        let is_zero_for_absence = row.status == Status::Absent && grade == 0.0;
+        is_zero_for_absence || row.has_grade(grade, self.maximum)
     }
 
     /// Returns a remark unless the dispute is settled. The remark comes with the index of the
@@ -85,10 +96,12 @@ impl Dispute {
             None => "set the mark with an adjustment".to_owned(),
         };
         let remedy = match self.cause {
-            Cause::Grade => {
-                format!("{keep}; otherwise clear the grade in the LMS, and send the grades again")
-            }
-            Cause::Lock => {
+            Cause::Grade => format!(
+                "{keep}; otherwise enter the right grade in the LMS, or clear the grade there and \
+                 add `--export-anyway overwrite`"
+            ),
+            Cause::EarlierGrade => format!("{keep}; otherwise add `--export-anyway overwrite`"),
+            Cause::Lock | Cause::Override => {
                 format!("{keep}; otherwise undo that in Moodle, and send the grades again")
             }
             Cause::Withdrawal => "to send a grade all the same, add `--export-anyway overwrite`; \
@@ -106,10 +119,13 @@ impl Dispute {
             (Cause::Grade, Some(grade)) => {
                 format!("the LMS has the grade {grade:.2} of {maximum}, which somebody saved there")
             }
-            (Cause::Lock, Some(grade)) => format!(
+            (Cause::EarlierGrade, _) => {
+                "the LMS shows an earlier grade from here, which a teacher may have put back".to_owned()
+            }
+            (Cause::Lock | Cause::Override, Some(grade)) => format!(
                 "Moodle's gradebook has the locked or overridden grade {grade:.2} of {maximum}"
             ),
-            (Cause::Grade | Cause::Lock, None) => {
+            (Cause::Grade | Cause::Lock | Cause::Override, None) => {
                 "the grade is locked or overridden in Moodle's gradebook, and may differ from the mark"
                     .to_owned()
             }
@@ -121,28 +137,27 @@ impl Dispute {
 
 /// Says how to make the mark of `row` agree with `grade`, which the LMS has out of `maximum`.
 pub(super) fn advise_on_keeping(grade: f64, maximum: f64, row: &Row<'_>) -> String {
-    match find_mark(grade, maximum, row).map(Points::number) {
-        Some(mark) if row.is_total => format!("to keep that grade, bring the total to {mark}"),
-        Some(mark) => format!("to keep that grade, add an adjustment with `mark = {mark}`"),
-        None => format!(
-            "no mark out of {} gives exactly that grade, so round the grade in the LMS to keep it",
-            row.scale.maximum().number()
-        ),
+    let mark = convert_to_mark(grade, maximum, row.scale).number();
+    if row.is_total {
+        format!("to keep that grade, bring the total to {mark}")
+    } else {
+        format!("to keep that grade, add an adjustment with `mark = {mark}`")
     }
 }
 
-/// Returns a mark on the scale of `row` that gives `grade` out of `maximum`, if there is one.
-fn find_mark(grade: f64, maximum: f64, row: &Row<'_>) -> Option<Points> {
-    let full_mark = row.scale.maximum();
-    let nearest = Points::rounded(grade / maximum * full_mark.number());
+impl Row<'_> {
+    /// Returns whether the student's mark corresponds to `grade`, which is out of `maximum`.
+    pub fn has_grade(&self, grade: f64, maximum: f64) -> bool {
+        let Some(mark) = self.mark else {
+            return false;
+        };
+        if mark == convert_to_mark(grade, maximum, self.scale) {
+            return true;
+        }
 
-    // Near the pass mark, a grade is not rounded to the nearest hundredth.
-    let step = Points::from_hundredths(1);
-    let candidates = [nearest, nearest.less(step), nearest.plus(step)];
-
-    let maximum = Exact::decimal(maximum);
-    let gives_grade = |mark| row.scale.convert(mark, row.pass_mark, &maximum).number() == grade;
-    candidates
-        .into_iter()
-        .find(|&mark| mark <= full_mark && gives_grade(mark))
+        // A mark can exceed the scale. Canvas accepts such a grade, but Moodle gets its maximum.
+        let maximum = Exact::decimal(maximum);
+        let to_grade = |mark| self.scale.convert(mark, self.pass_mark, &maximum).number();
+        grade == to_grade(mark) || grade == to_grade(mark.min(self.scale.maximum()))
+    }
 }

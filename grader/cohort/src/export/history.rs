@@ -1,10 +1,10 @@
 //! Remembers the grades that were exported, to tell them from grades that a teacher gave in the
 //! LMS.
 //!
-//! An export may replace our own earlier grade, but not a teacher's grade. A sheet does not say who
-//! gave a grade, so the history keeps, for each student, the grades that we sent and the last grade
-//! that a sheet showed.
+//! A grade that equals the last exported grade is ours, whoever saved it: Moodle names a teacher as
+//! the grader even after a comment. An export may replace our own grade, but no other.
 
+use std::cmp::Ordering;
 use std::collections::BTreeMap;
 use std::io;
 use std::path::Path;
@@ -14,7 +14,8 @@ use serde::{Deserialize, Serialize};
 
 use super::disputes::{Cause, Dispute};
 use crate::storage::{self, Format, Remedy};
-use crate::{CohortError, StudentId, sheet};
+use crate::teachers_grades::convert_to_mark;
+use crate::{CohortError, Row, StudentId, sheet};
 use moulinette_model::points::Points;
 
 /// The exports of one class or term to one LMS.
@@ -37,6 +38,11 @@ pub(super) struct LmsGrade {
     pub(super) key: String,
     /// The text in the grade's cell. The text is not a number if the student has no grade.
     pub(super) grade: String,
+    /// The LMS's grade for full points.
+    pub(super) maximum: f64,
+    /// Whether the grade comes from the web services, which are never out of date.
+    #[serde(skip)]
+    pub(super) is_live: bool,
     /// The time of the last change to the grade. Only Moodle gives it.
     pub(super) graded_at: Option<Timestamp>,
     /// The time of the last change to the work. Only Moodle gives it.
@@ -59,16 +65,32 @@ pub(super) struct LmsGrade {
 struct LineHistory {
     /// The student's grade in the newest CSV file from the LMS that was given so far.
     seen: Option<LmsGrade>,
-    /// Whether the grade in `seen` came from an export.
-    is_ours: bool,
-    /// The grades that were exported and have not been seen in the LMS yet, oldest first.
-    sent: Vec<f64>,
-    /// The exported grade that the LMS last showed. It is kept while a teacher has withdrawn it.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    imported: Option<LmsGrade>,
+    /// The grades that were exported, oldest first.
+    sent: Vec<SentGrade>,
+    /// The latest of `sent` that the LMS has shown.
+    imported: Option<Import>,
+    /// The last grade that the LMS showed. It is kept while a teacher has cleared it.
+    last_grade: Option<LmsGrade>,
     /// The fact in the LMS that may contradict the student's mark.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     dispute: Option<Dispute>,
+}
+
+/// An exported grade, with the LMS's maximum at the time and Moodle's number of the attempt.
+#[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
+struct SentGrade {
+    grade: f64,
+    maximum: f64,
+    attempt: u32,
+}
+
+/// The evidence that an exported grade has reached the LMS.
+#[derive(Debug, Clone, Copy, Serialize, Deserialize)]
+struct Import {
+    /// The index of the grade in [`LineHistory::sent`].
+    index: usize,
+    /// The [`LmsGrade::graded_at`] with which the LMS last showed the grade.
+    graded_at: Option<Timestamp>,
 }
 
 /// Whether an export may replace the grade that a student has in the LMS.
@@ -78,7 +100,10 @@ pub(super) enum Standing {
     Replaceable,
     /// A teacher gave the grade in the LMS.
     Foreign,
-    /// A teacher has cleared a grade that came from an export.
+    /// The LMS shows an earlier grade of ours. Either the file is old, or a teacher has put that
+    /// grade back.
+    Earlier,
+    /// A teacher has cleared the grade.
     Withdrawn,
     /// The CSV file from the LMS is older than a file that was given before, so the current grade
     /// is unknown.
@@ -96,20 +121,30 @@ impl LmsGrade {
         sheet::is_one_of(&self.grade, &["EX"])
     }
 
-    pub(super) fn equals(&self, grade: f64) -> bool {
-        self.number() == Some(grade)
+    /// Returns whether the LMS needs no export of `grade`, which is the mark of `row`. A teacher's
+    /// grade can be more precise than the mark that it gives.
+    pub(super) fn agrees_with(&self, grade: f64, row: &Row<'_>) -> bool {
+        self.number().is_some_and(|shown| {
+            shown == grade || row.mark == Some(convert_to_mark(shown, self.maximum, row.scale))
+        })
     }
 
-    /// Returns whether the grade that the LMS shows may be the exported `grade` after rounding. An
-    /// LMS can be set to show one decimal or none.
-    fn may_stand_for(&self, grade: f64) -> bool {
+    /// Returns whether the grade that the LMS shows may be the grade that was `sent`. An LMS can be
+    /// set to show one decimal or none, and a new maximum may or may not rescale its grades.
+    fn may_stand_for(&self, sent: &SentGrade) -> bool {
+        let Some(shown) = self.number() else {
+            return false;
+        };
+
         let tolerance = match self.grade.rsplit_once(['.', ',']) {
             None => 0.5,
             Some((_, decimals)) if decimals.len() == 1 => 0.05,
-            Some(_) => 0.0,
+            Some(_) => 0.005,
         };
-        self.number()
-            .is_some_and(|shown| (shown - grade).abs() <= tolerance + 1e-9)
+        let is_near = |grade: f64| (shown - grade).abs() <= tolerance + 1e-9;
+
+        let rescaled = sent.grade * self.maximum / sent.maximum;
+        self.attempt == sent.attempt && (is_near(sent.grade) || is_near(rescaled))
     }
 
     /// Returns whether `other` certainly comes from a CSV file that was downloaded from the LMS
@@ -124,7 +159,7 @@ impl LmsGrade {
         let precedes_reopening = other.is_reopened
             && self.group == other.group
             && self.submitted_at < other.submitted_at;
-        precedes_grade || precedes_reopening
+        !self.is_live && (precedes_grade || precedes_reopening)
     }
 }
 
@@ -146,20 +181,9 @@ impl History {
 
     /// Decides whether an export may replace `shown`, the grade that the LMS has for a student.
     pub(super) fn standing(&self, shown: &LmsGrade) -> Standing {
-        let record = self.lines.get(&shown.key);
-        let seen = record.and_then(|record| record.seen.as_ref());
-        if seen.is_some_and(|seen| shown.is_older_than(seen)) {
-            return Standing::Outdated;
-        }
-        if record.is_some_and(|record| record.find_withdrawn(shown).is_some()) {
-            return Standing::Withdrawn;
-        }
-
-        let is_ours = record.is_some_and(|record| record.accounts_for(shown));
-        if shown.number().is_none() || is_ours {
-            Standing::Replaceable
-        } else {
-            Standing::Foreign
+        match self.lines.get(&shown.key) {
+            Some(record) => record.standing(shown),
+            None => LineHistory::default().standing(shown),
         }
     }
 
@@ -167,74 +191,64 @@ impl History {
     /// LMS has since confirmed that the grade was imported. `shown` is the student's line in such a
     /// file, and only identifies the student.
     pub(super) fn unconfirmed(&self, shown: &LmsGrade) -> Option<f64> {
-        self.lines.get(&shown.key)?.sent.last().copied()
+        Some(self.lines.get(&shown.key)?.unconfirmed()?.grade)
     }
 
-    /// Updates one student's history during an export, so that later exports can tell our grades
-    /// from grades that a teacher gave in the LMS.
-    ///
-    /// `shown` is the student's grade in the CSV file that was downloaded from the LMS. `grade` is
-    /// the grade that we export now, or `None` if the student's mark is not exported.
-    pub(super) fn observe(&mut self, shown: &LmsGrade, grade: Option<f64>) {
-        // Ignore a download that is older than the download of an earlier export, since it says
-        // nothing about the current grade.
-        if self.standing(shown) == Standing::Outdated {
+    /// Takes note of `shown`, the grade that the LMS has for a student.
+    pub(super) fn observe(&mut self, shown: &LmsGrade) {
+        let record = self.lines.entry(shown.key.clone()).or_default();
+        let standing = record.standing(shown);
+        if standing == Standing::Outdated {
             return;
         }
-        let record = self.lines.entry(shown.key.clone()).or_default();
 
-        // `is_ours` allows a later export to replace the shown grade. The shown grade is ours if it
-        // comes from an earlier export (`accounts_for`). It is also ours if it equals the grade
-        // that we export now, whoever entered it.
-        let agrees = grade.is_some_and(|grade| shown.equals(grade));
-        let is_imported = agrees || record.has_exported_number(shown);
-        let withdrawn = record.find_withdrawn(shown);
-        record.imported = withdrawn.or_else(|| is_imported.then(|| shown.clone()));
-        record.is_ours = agrees || record.accounts_for(shown);
+        let present = shown.number().map(|_| shown.clone());
+        record.last_grade = record.find_withdrawn(shown).or(present);
         record.seen = Some(shown.clone());
 
-        // `sent` has the exported grades that the LMS has not shown yet, oldest first. Once the LMS
-        // shows one of these grades, perhaps rounded, forget that export and all earlier exports.
-        // If a forgotten grade appears again, a teacher has chosen it.
-        let imported = record
-            .sent
-            .iter()
-            .rposition(|&sent| shown.may_stand_for(sent));
-        if let Some(index) = imported {
-            record.sent.drain(..=index);
-        }
-
-        // Add the new export to `sent`, where it stays until the LMS shows it.
-        if let Some(grade) = grade
-            && !agrees
+        if standing == Standing::Replaceable
+            && let Some(index) = record.find_sent(shown)
+            && let Some(grade) = shown.number()
         {
-            self.add(&shown.key, grade);
+            let graded_at = shown.graded_at;
+            record.imported = Some(Import { index, graded_at });
+
+            // It is now known how the LMS has rescaled or rounded the grade. A sheet only shows a
+            // rounded copy.
+            let sent = &mut record.sent[index];
+            if shown.is_live || sent.maximum != shown.maximum {
+                sent.grade = grade;
+                sent.maximum = shown.maximum;
+            }
         }
     }
 
     /// Returns the fact that `shown`, the grade of `student` in the LMS, holds and that no export
-    /// accounts for. `maximum` is the LMS's grade for full points.
-    pub(super) fn find_dispute(
-        &self,
-        shown: &LmsGrade,
-        student: &StudentId,
-        maximum: f64,
-    ) -> Option<Dispute> {
+    /// accounts for.
+    pub(super) fn find_dispute(&self, shown: &LmsGrade, student: &StudentId) -> Option<Dispute> {
+        let record = self.lines.get(&shown.key);
         let (cause, grade) = match self.standing(shown) {
             // An old file says nothing new.
-            Standing::Outdated => return self.lines.get(&shown.key)?.dispute.clone(),
+            Standing::Outdated => return record?.dispute.clone(),
             // A worksheet has the assignment's grade, and not the grade that overrides it.
-            _ if shown.is_locked => (Cause::Lock, None),
+            _ if shown.is_locked && !shown.is_live => (Cause::Lock, None),
+            Standing::Foreign if shown.is_locked => (Cause::Override, shown.number()),
+            _ if shown.is_locked => (Cause::Lock, shown.number()),
             _ if shown.is_excused() => (Cause::Excuse, None),
             Standing::Foreign => (Cause::Grade, shown.number()),
+            Standing::Earlier => (Cause::EarlierGrade, shown.number()),
             Standing::Withdrawn => (Cause::Withdrawal, None),
             Standing::Replaceable => return None,
         };
+
+        let last_sent = record.and_then(|record| record.sent.last());
         Some(Dispute {
             student: student.clone(),
             cause,
             grade,
-            maximum,
+            maximum: shown.maximum,
+            graded_at: shown.graded_at,
+            last_sent: last_sent.map(|sent| (sent.grade, sent.maximum)),
         })
     }
 
@@ -242,7 +256,8 @@ impl History {
     /// dispute has changed.
     pub(super) fn set_dispute(&mut self, shown: &LmsGrade, dispute: Option<Dispute>) -> bool {
         let record = self.lines.entry(shown.key.clone()).or_default();
-        let has_changed = record.dispute != dispute;
+        let fact = |dispute: &Dispute| (dispute.cause, dispute.grade, dispute.maximum);
+        let has_changed = record.dispute.as_ref().map(fact) != dispute.as_ref().map(fact);
         record.dispute = dispute;
         has_changed
     }
@@ -251,92 +266,98 @@ impl History {
         self.lines.into_values().filter_map(|record| record.dispute)
     }
 
-    /// Returns the grade that a teacher has cleared in the LMS, if any: an earlier file from the
-    /// LMS had that grade for the same work, and `shown`, from the current file, has no grade.
-    pub(super) fn cleared(&self, shown: &LmsGrade) -> Option<f64> {
-        let seen = self.lines.get(&shown.key)?.seen.as_ref()?;
-        let is_cleared = shown.number().is_none() && seen.submitted_at == shown.submitted_at;
-        if is_cleared { seen.number() } else { None }
-    }
-
-    /// Records that `grade` is exported for the student whose number in the LMS is `key`.
-    pub(super) fn add(&mut self, key: &str, grade: f64) {
-        let record = self.lines.entry(key.to_owned()).or_default();
+    /// Records that `grade` is exported to the student and the attempt of `target`.
+    pub(super) fn add(&mut self, target: &LmsGrade, grade: f64) {
+        let record = self.lines.entry(target.key.clone()).or_default();
 
         // Only the instructor's decision exports a grade after a withdrawal, and that ends it.
         let seen = record.seen.as_ref();
         if seen.is_some_and(|seen| record.find_withdrawn(seen).is_some()) {
-            record.imported = None;
+            record.last_grade = None;
         }
 
-        if record.sent.last() != Some(&grade) {
-            record.sent.push(grade);
+        let sent = SentGrade {
+            grade,
+            maximum: target.maximum,
+            attempt: target.attempt,
+        };
+        if record.sent.last() != Some(&sent) {
+            record.sent.push(sent);
         }
     }
 }
 
 impl LineHistory {
-    /// Returns the exported grade that the LMS last showed. A stored history may have that grade
-    /// only in `seen`.
-    fn last_imported(&self) -> Option<&LmsGrade> {
-        let seen = self.seen.as_ref().filter(|_| self.is_ours);
-        let imported = self.imported.as_ref().or(seen);
-        imported.filter(|grade| grade.number().is_some())
+    fn standing(&self, shown: &LmsGrade) -> Standing {
+        if self
+            .seen
+            .as_ref()
+            .is_some_and(|seen| shown.is_older_than(seen))
+        {
+            return Standing::Outdated;
+        }
+        if self.find_withdrawn(shown).is_some() {
+            return Standing::Withdrawn;
+        }
+        if shown.number().is_none() {
+            return Standing::Replaceable;
+        }
+
+        let Some(index) = self.find_sent(shown) else {
+            return Standing::Foreign;
+        };
+        let is_last = index + 1 == self.sent.len();
+        let Some(imported) = self.imported.filter(|_| !is_last) else {
+            return Standing::Replaceable;
+        };
+
+        let is_saved_since = shown.graded_at > imported.graded_at;
+        match index.cmp(&imported.index) {
+            // The LMS had a later grade of ours, so a teacher has chosen this grade.
+            Ordering::Less if is_saved_since || shown.is_live => Standing::Foreign,
+            Ordering::Less => Standing::Earlier,
+            // A teacher has either added a comment, or taken the later export back.
+            Ordering::Equal if is_saved_since => Standing::Earlier,
+            // The later export has not reached the LMS yet.
+            Ordering::Equal | Ordering::Greater => Standing::Replaceable,
+        }
     }
 
-    /// Returns whether `shown` has the number of an export, even if a teacher has saved it again.
-    fn has_exported_number(&self, shown: &LmsGrade) -> bool {
-        let imported = self.last_imported();
-        let is_unchanged = imported.is_some_and(|imported| imported.number() == shown.number());
-        is_unchanged || self.sent.iter().any(|&sent| shown.may_stand_for(sent))
+    /// Returns the index of the last exported grade that `shown` may stand for.
+    fn find_sent(&self, shown: &LmsGrade) -> Option<usize> {
+        self.sent.iter().rposition(|sent| shown.may_stand_for(sent))
     }
 
-    /// Returns the exported grade that a teacher has cleared, if `shown` lacks such a grade.
+    /// Returns the last exported grade, unless the LMS has shown that grade.
+    fn unconfirmed(&self) -> Option<&SentGrade> {
+        let confirmed = self.imported.map_or(0, |imported| imported.index + 1);
+        self.sent.get(confirmed..)?.last()
+    }
+
+    /// Returns the grade that a teacher has cleared, if `shown` lacks such a grade.
     fn find_withdrawn(&self, shown: &LmsGrade) -> Option<LmsGrade> {
-        let Some(imported) = self.last_imported() else {
+        let Some(last) = &self.last_grade else {
             return self.find_withdrawn_unseen(shown);
         };
 
         // The web services show the grade of an earlier attempt in place of a cleared grade.
-        let is_gone = shown.number().is_none() || shown.attempt < imported.attempt;
+        let is_gone = shown.number().is_none() || shown.attempt < last.attempt;
 
         // A sheet shows only the latest attempt, and a new attempt starts without a grade.
-        let is_same_work = shown.submitted_at == imported.submitted_at && !shown.is_reopened;
-        (is_gone && is_same_work && !shown.is_excused()).then(|| imported.clone())
+        let is_same_work = shown.submitted_at == last.submitted_at && !shown.is_reopened;
+        (is_gone && is_same_work && !shown.is_excused()).then(|| last.clone())
     }
 
     /// Like [`Self::find_withdrawn`], for a grade that a killed run has sent but not read back. A
     /// teacher who has saved an empty grade since then may have cleared that grade.
     fn find_withdrawn_unseen(&self, shown: &LmsGrade) -> Option<LmsGrade> {
-        let sent = self.sent.last()?;
+        let sent = self.unconfirmed()?;
         let seen = self.seen.as_ref()?;
 
         let is_saved_since = shown.is_by_other && !seen.is_by_other;
         (is_saved_since && shown.number().is_none()).then(|| LmsGrade {
-            grade: sent.to_string(),
+            grade: sent.grade.to_string(),
             ..shown.clone()
         })
-    }
-
-    /// Returns whether `shown`, the student's grade in the LMS, came from one of our exports. That
-    /// is so in two cases:
-    ///
-    /// - The grade was exported, and has not been seen in the LMS before.
-    /// - The previous file from the LMS had the same grade, and that grade came from an export.
-    fn accounts_for(&self, shown: &LmsGrade) -> bool {
-        if shown.is_by_other {
-            return false;
-        }
-        if self.sent.iter().any(|&sent| shown.may_stand_for(sent)) {
-            return true;
-        }
-        let Some(seen) = &self.seen else {
-            return false;
-        };
-
-        // A comment also changes the time. But after a later export, a new time with the old grade
-        // may mean that a teacher took that export back.
-        let may_be_restored = !self.sent.is_empty() && seen.graded_at != shown.graded_at;
-        self.is_ours && seen.number() == shown.number() && !may_be_restored
     }
 }

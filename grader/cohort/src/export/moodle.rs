@@ -91,7 +91,7 @@ impl Worksheet {
             _ => return Err(WorksheetError::NoMaximum),
         };
         Ok(Self {
-            table: Table::new(sheet, grade_column)?,
+            table: Table::new(sheet, grade_column, maximum)?,
             grade_column,
             maximum,
         })
@@ -138,7 +138,7 @@ impl Worksheet {
             // `shown` is the grade that Moodle has now, and `grade` is our mark on Moodle's scale.
             let shown = &table.shown[line];
             let grade = self.grade_of(row).number();
-            if shown.equals(grade) {
+            if shown.agrees_with(grade, row) {
                 continue;
             }
 
@@ -257,9 +257,7 @@ impl Worksheet {
         }
         self.refuse_reopened_lines(&mut recipients);
         self.table
-            .protect_grades(&mut recipients, allowed, self.maximum, |row| {
-                self.grade_of(row)
-            });
+            .protect_grades(&mut recipients, allowed, |row| self.grade_of(row));
         recipients
     }
 

@@ -1,11 +1,13 @@
 //! Decides which grades are sent through Moodle's web services.
 //!
-//! The rules and the history are those of a worksheet. The services show more, so two rules are
-//! stricter: a grade that a teacher entered never becomes ours, and is never overwritten.
+//! The rules and the history are those of a worksheet. One rule is stricter: a grade that a teacher
+//! entered is never overwritten, even on request.
 
 use std::collections::BTreeMap;
 use std::io;
 use std::path::{Path, PathBuf};
+
+use jiff::Timestamp;
 
 use super::disputes::Cause;
 use super::history::{History, LmsGrade};
@@ -43,6 +45,12 @@ pub struct ShownGrade {
     pub is_locked: bool,
     /// The grade in the gradebook.
     pub gradebook: Option<f64>,
+    /// Whether the gradebook lacks the grade for no visible reason, as after a new enrolment.
+    pub is_missing_in_gradebook: bool,
+    /// The time at which the grade that counts was last saved.
+    pub graded_at: Option<Timestamp>,
+    /// The number of decimals to which Moodle's grading form rounds a grade, if that is known.
+    pub decimals: Option<usize>,
 }
 
 /// The decision about one student's grade.
@@ -57,10 +65,33 @@ pub enum Decision {
 }
 
 impl ShownGrade {
-    fn to_lms_grade(&self) -> LmsGrade {
+    /// Returns the grade that counts in Moodle.
+    pub fn counted(&self) -> Option<f64> {
+        if self.is_locked {
+            self.gradebook
+        } else {
+            self.grade
+        }
+    }
+
+    /// Writes `grade` with the decimals of the grading form, if that form may have rounded it.
+    fn format(&self, grade: f64) -> String {
+        let rounded = format!("{grade:.*}", self.decimals.unwrap_or(2));
+        if rounded.parse() == Ok(grade) {
+            rounded
+        } else {
+            format!("{grade:.5}")
+        }
+    }
+
+    /// Describes `grade`, which is either the assignment's or the gradebook's, for the history.
+    fn to_lms_grade(&self, grade: Option<f64>, maximum: f64) -> LmsGrade {
         LmsGrade {
             key: self.user.to_string(),
-            grade: self.grade.map(|it| format!("{it:.5}")).unwrap_or_default(),
+            grade: grade.map(|it| self.format(it)).unwrap_or_default(),
+            maximum,
+            is_live: true,
+            graded_at: self.graded_at,
             is_locked: self.is_locked,
             is_by_other: self.is_by_other,
             attempt: self.attempt,
@@ -88,15 +119,22 @@ impl SentGrades {
     /// Takes note of what Moodle shows for `student`. Returns whether the student's dispute has
     /// changed, and with it the student's items on the attention list.
     pub fn observe(&mut self, student: &StudentId, shown: &ShownGrade) -> bool {
-        let lms_grade = shown.to_lms_grade();
+        let lms_grade = shown.to_lms_grade(shown.grade, self.maximum);
         let dispute = self.find_dispute(student, shown);
-        self.history.observe(&lms_grade, None);
+        self.history.observe(&lms_grade);
         self.history.set_dispute(&lms_grade, dispute)
     }
 
-    /// Records that `grade` is about to be sent to `user`. Save the history before sending it.
-    pub fn add(&mut self, user: u64, grade: f64) {
-        self.history.add(&user.to_string(), grade);
+    /// Records that `grade` is about to be sent for this `attempt` of `user`. Save the history
+    /// before sending the grade.
+    pub fn add(&mut self, user: u64, attempt: u32, grade: f64) {
+        let target = LmsGrade {
+            key: user.to_string(),
+            maximum: self.maximum,
+            attempt,
+            ..LmsGrade::default()
+        };
+        self.history.add(&target, grade);
     }
 
     /// Records that Moodle has the grade for the mark of `row`, at the instructor's request.
@@ -106,13 +144,8 @@ impl SentGrades {
         }
     }
 
-    /// Returns whether the mark of `row` is still the mark that was last sent.
-    pub fn has_sent_mark(&self, row: &Row<'_>) -> bool {
-        self.history.sent_marks.get(&row.student.id) == row.mark.as_ref()
-    }
-
     /// Returns the mark of `row` as a grade in Moodle, which is at most the maximum.
-    pub fn grade_of(&self, row: &Row<'_>) -> Option<f64> {
+    fn grade_of(&self, row: &Row<'_>) -> Option<f64> {
         let mark = row.mark?.min(row.scale.maximum());
         Some(recipients::scale(row, mark, self.maximum).number())
     }
@@ -140,6 +173,15 @@ impl SentGrades {
             let remarks = row.student.attention.iter().map(|it| it.text.as_str());
             return Decision::Refuse(Vec::from_iter(remarks).join("; "));
         }
+
+        // A teacher's grade stays as it is, even if the work is a draft, late or provisional.
+        let dispute = self.find_dispute(&row.student.id, shown);
+        if let Some(grade) = dispute.and_then(|dispute| dispute.teachers_grade())
+            && row.has_grade(grade, self.maximum)
+            && (row.is_set_by_hand || !shown.is_of_earlier_attempt)
+        {
+            return Decision::Keep(grade);
+        }
         if let Err(refusal) = recipients::choose_row(&participant.to_line(None), &[row], allowed) {
             return Decision::Refuse(refusal.to_string());
         }
@@ -149,11 +191,11 @@ impl SentGrades {
         let is_for_this_work = is_reopened || !shown.is_of_earlier_attempt;
         if shown.is_locked {
             return match shown.gradebook {
-                Some(kept) if kept == grade => Decision::Keep(grade),
+                Some(kept) if row.has_grade(kept, self.maximum) => Decision::Keep(kept),
                 _ => Decision::Refuse(Refusal::Locked.to_string()),
             };
         }
-        if shown.grade == Some(grade) && is_for_this_work {
+        if shown.grade == Some(grade) && is_for_this_work && !shown.is_missing_in_gradebook {
             return Decision::Keep(grade);
         }
         if is_reopened {
@@ -173,13 +215,21 @@ impl SentGrades {
 
         // A grade stays with its attempt, so grading a later attempt erases nothing.
         let is_earlier_grade = shown.is_of_earlier_attempt && dispute.cause == Cause::Grade;
-        let erases_nothing = is_earlier_grade || dispute.cause == Cause::Withdrawal;
+        let erases_nothing =
+            is_earlier_grade || matches!(dispute.cause, Cause::Withdrawal | Cause::EarlierGrade);
         let is_overruled = erases_nothing && allowed.contains(&Withheld::Overwrite);
         if is_overruled || dispute.is_settled(row) {
             return None;
         }
 
         let mut reason = dispute.describe(row);
+        if let Some(remark) = row
+            .attention
+            .iter()
+            .find(|it| it.concern == Concern::Teacher)
+        {
+            reason = format!("{}: {reason}", remark.text);
+        }
         if is_earlier_grade {
             reason += ". The grade is for an earlier attempt; `--export-anyway overwrite` grades \
                        the latest";
@@ -188,17 +238,20 @@ impl SentGrades {
     }
 
     fn find_dispute(&self, student: &StudentId, shown: &ShownGrade) -> Option<Dispute> {
-        let lms_grade = shown.to_lms_grade();
-        let mut dispute = self
-            .history
-            .find_dispute(&lms_grade, student, self.maximum)?;
-
-        // Unlike a worksheet, the services show the grade that overrides the assignment's.
-        if dispute.cause == Cause::Lock {
-            dispute.grade = shown.gradebook;
-        }
-        Some(dispute)
+        let counted = shown.to_lms_grade(shown.counted(), self.maximum);
+        self.history.find_dispute(&counted, student)
     }
+}
+
+/// Reads the disputes that `sync` has last found for the class in `dir`, by student.
+pub(crate) fn read_online_disputes(
+    dir: &Path,
+) -> Result<BTreeMap<StudentId, Dispute>, CohortError> {
+    let history = History::read(dir, SERVICES)?.unwrap_or_default();
+    Ok(history
+        .into_disputes()
+        .map(|it| (it.student.clone(), it))
+        .collect())
 }
 
 /// Reads the marks whose grades `sync` has last sent from the class in `dir`.

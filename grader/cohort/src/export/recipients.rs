@@ -66,7 +66,7 @@ pub(super) enum Refusal {
     #[error("{advice}, or add `--export-anyway {kind}`", advice = explain(*kind))]
     Withheld { kind: Withheld },
     #[error(
-        "the LMS has the grade {old:.2}, which was not exported from here, so {new:.2} is not sent; add \
+        "the LMS has the grade {old:.2}, which is not the last export, so {new:.2} is not sent; add \
          `--export-anyway overwrite` to replace it; {advice}"
     )]
     ForeignGrade { old: f64, new: f64, advice: String },
@@ -116,8 +116,13 @@ fn explain(kind: Withheld) -> &'static str {
 
 impl Table {
     /// Parses the students of `sheet`, a CSV file from an LMS, like a roster. Reads the grade that
-    /// the LMS has for each student from the column with the index `grade_column`.
-    pub(super) fn new(sheet: Sheet, grade_column: usize) -> Result<Self, RosterError> {
+    /// the LMS has for each student from the column with the index `grade_column`. The grades are
+    /// out of `maximum`.
+    pub(super) fn new(
+        sheet: Sheet,
+        grade_column: usize,
+        maximum: f64,
+    ) -> Result<Self, RosterError> {
         // Each student comes with the position of their line in the file. Parsing the times as UTC
         // keeps the values that the file shows.
         let (positions, lines): (Vec<usize>, Vec<Line>) =
@@ -140,8 +145,8 @@ impl Table {
                 is_reopened: stage == Some(Stage::Reopened),
                 group: sheet.cell(cells, GROUP).to_owned(),
                 is_locked: matches!(sheet.cell(cells, EDITABLE), "No" | "Non"),
-                is_by_other: false,
-                attempt: 0,
+                maximum,
+                ..LmsGrade::default()
             });
         }
         Ok(Self {
@@ -176,10 +181,32 @@ impl Table {
         };
         for shown in &last_export.shown {
             if let Some(grade) = shown.number() {
-                self.history.add(&shown.key, grade);
+                self.history.add(shown, grade);
             }
         }
         Ok(())
+    }
+
+    /// Returns the dispute, if any, of each of `students` who has exactly one line, and does not
+    /// share that line.
+    pub(super) fn list_disputes(&self, students: &[&Student]) -> Vec<(StudentId, Option<Dispute>)> {
+        let mut owners = vec![Vec::new(); self.lines.len()];
+        for (student, matched) in students
+            .iter()
+            .zip(matching::find_lines(students, &self.lines))
+        {
+            if let Ok(&[line]) = matched.as_deref() {
+                owners[line].push(&student.id);
+            }
+        }
+
+        let mut disputes = Vec::new();
+        for (shown, owners) in self.shown.iter().zip(owners) {
+            if let [id] = owners[..] {
+                disputes.push((id.clone(), self.history.find_dispute(shown, id)));
+            }
+        }
+        disputes
     }
 
     /// Finds the facts in the LMS that may contradict our marks, and keeps an export from
@@ -192,13 +219,11 @@ impl Table {
     /// - The CSV file is older than one that an earlier export used, so the LMS's current grade is
     ///   unknown.
     ///
-    /// `grade_of` converts a student's mark to a grade out of `maximum`, the LMS's grade for full
-    /// points.
+    /// `grade_of` converts a student's mark to a grade.
     pub(super) fn protect_grades(
         &self,
         recipients: &mut Recipients<'_>,
         allowed: &[Withheld],
-        maximum: f64,
         grade_of: impl Fn(&Row<'_>) -> Points,
     ) {
         let may_overwrite = allowed.contains(&Withheld::Overwrite);
@@ -207,14 +232,10 @@ impl Table {
                 continue;
             };
 
-            // A teacher's grade becomes ours once our mark agrees with it or replaces it.
-            let is_taken_over = recipients.rows[line].as_ref().is_ok_and(|row| {
-                !shown.is_locked && (may_overwrite || shown.equals(grade_of(row).number()))
-            });
-            if !is_taken_over {
-                let student = &owner.student.id;
-                recipients.disputes[line] = self.history.find_dispute(shown, student, maximum);
-            }
+            // Replacing a grade ends its dispute.
+            let dispute = self.history.find_dispute(shown, &owner.student.id);
+            let may_replace = may_overwrite && !shown.is_locked && recipients.rows[line].is_ok();
+            recipients.disputes[line] = dispute.filter(|it| !may_replace || it.is_settled(owner));
         }
         if may_overwrite {
             return;
@@ -229,13 +250,13 @@ impl Table {
             // accounts for it, and `Replaceable` if it is ours or empty.
             match self.history.standing(shown) {
                 Standing::Outdated => *recipient = Err(Refusal::OutdatedSheet { student }),
-                Standing::Foreign if !shown.equals(new) => {
+                Standing::Foreign | Standing::Earlier if !shown.agrees_with(new, row) => {
                     let old = shown.number().unwrap_or_default();
-                    let advice = disputes::advise_on_keeping(old, maximum, row);
+                    let advice = disputes::advise_on_keeping(old, shown.maximum, row);
                     *recipient = Err(Refusal::ForeignGrade { old, new, advice });
                 }
                 Standing::Withdrawn => *recipient = Err(Refusal::Withdrawn),
-                Standing::Foreign | Standing::Replaceable => {}
+                Standing::Foreign | Standing::Earlier | Standing::Replaceable => {}
             }
         }
     }
@@ -301,27 +322,6 @@ impl Table {
     /// Returns the name and ID of the student on the line with this index.
     pub(super) fn name(&self, line: usize) -> String {
         self.lines[line].student.label()
-    }
-
-    /// Returns the warnings about entering the mark of `row`, a student in our grades, on the line
-    /// of the LMS's file that has the index `line`.
-    fn warn_of_entered_grade(&self, line: usize, row: &Row<'_>) -> Vec<String> {
-        let name = self.name(line);
-
-        let mut warnings = Vec::new();
-        if let Some(cleared) = self.history.cleared(&self.shown[line]) {
-            warnings.push(format!(
-                "{name}: the grade {cleared:.2} was cleared in the LMS; importing this file enters \
-                 one again"
-            ));
-        }
-        if row.status != Status::Graded {
-            warnings.push(format!(
-                "{name}: grade entered, but {}: {}",
-                row.status, row.reason
-            ));
-        }
-        warnings
     }
 
     /// Returns the warning for a student who has a mark, but no line in the LMS's file.
@@ -496,23 +496,22 @@ impl Recipients<'_> {
 
             // Remember the dispute, so that the student stays listed in later runs.
             history.set_dispute(shown, self.disputes[line].clone());
+            history.observe(shown);
 
             // A refused line keeps the grade that it has in the LMS.
             let row = match recipient {
                 Ok(row) => row,
                 Err(refusal) => {
-                    history.observe(shown, None);
                     warnings.push(format!("{name}: grade left as it was: {refusal}"));
                     continue;
                 }
             };
 
             let grade = grade_of(row).number();
-            history.observe(shown, Some(grade));
 
             // The LMS has this grade already, unless another export was imported after the sheet
             // was downloaded.
-            if shown.equals(grade) {
+            if shown.agrees_with(grade, row) {
                 unchanged += 1;
                 if let Some(other) = history.unconfirmed(shown) {
                     warnings.push(format!(
@@ -524,7 +523,11 @@ impl Recipients<'_> {
             }
 
             grades += 1;
-            warnings.extend(table.warn_of_entered_grade(line, row));
+            history.add(shown, grade);
+            if row.status != Status::Graded {
+                let Row { status, reason, .. } = row;
+                warnings.push(format!("{name}: grade entered, but {status}: {reason}"));
+            }
         }
         warnings.extend(self.warnings);
 

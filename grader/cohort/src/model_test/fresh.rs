@@ -17,6 +17,7 @@ mod desk;
 mod lms;
 mod runs;
 mod scenarios;
+mod worksheets;
 
 use desk::Desk;
 use lms::{Delivery, Lms, STUDENTS, Source, Stage};

@@ -248,7 +248,7 @@ fn a_manual_mark_that_meets_a_newer_upload_is_reported() {
     fixture.succeed(&cohort(&[("ada", GOOD)], &on_day(2)));
     assert_eq!(fixture.summary(), ["ada 90.00 2 decision"]);
 
-    for (attempt, expected) in [(1, "ada 90.00 2 attempts"), (2, "ada 55.00 2")] {
+    for (attempt, expected) in [(1, "ada 90.00 2 decision"), (2, "ada 55.00 2")] {
         fixture.write(
             "class/adjustments.toml",
             &format!("{manual}attempt = {attempt}"),

@@ -9,7 +9,7 @@ use jiff::Timestamp;
 use super::TermError;
 use crate::adjustments;
 use crate::export::{self, Dispute};
-use crate::{Attention, Class, CohortError, Concern, Status, Student};
+use crate::{Attention, Class, CohortError, Concern, Status, Student, StudentId};
 use moulinette_course::Course;
 use moulinette_course::catalog::{Catalog, read_rules};
 use moulinette_model::adjustment::{Adjustment, Decisions};
@@ -35,6 +35,8 @@ pub(super) struct Graded {
     decisions: Decisions,
     /// The grades, locks and excuses that teachers entered directly in the LMS.
     disputes: Vec<Dispute>,
+    /// The students whose mark is pending until it is sent as a grade.
+    unsent: BTreeSet<StudentId>,
     /// The exercises, for scoring late work again. `None` if free late days cannot change a mark.
     catalog: Option<Catalog>,
 }
@@ -70,6 +72,7 @@ impl Graded {
             course,
             decisions,
             disputes: export::read_disputes(dir, None)?,
+            unsent: BTreeSet::new(),
             catalog: None,
         })
     }
@@ -111,26 +114,24 @@ impl Graded {
         Ok(notes)
     }
 
-    /// Returns the indices of the students of a synced class who have uploaded work, and whose
-    /// present mark has not been sent as a grade.
-    pub(super) fn list_unsent_marks(&self) -> Result<BTreeSet<usize>, CohortError> {
+    /// In a synced class, makes each mark for uploaded work pending that Moodle does not have.
+    pub(super) fn hold_back_unsent_marks(&mut self) -> Result<(), CohortError> {
         let state = &self.class.state;
-        let mut unsent = BTreeSet::new();
         if !state.is_synced() {
-            return Ok(unsent);
+            return Ok(());
         }
 
         let sent_marks = export::read_sent_marks(&self.class.dir)?;
-        for (place, student) in state.students.iter().enumerate() {
-            let outcome = state.marks.get(&student.id);
-            let Some(mark) = outcome.and_then(|outcome| outcome.marks.overall) else {
-                continue;
-            };
-            if !student.attempts.is_empty() && sent_marks.get(&student.id) != Some(&mark) {
-                unsent.insert(place);
+        for (id, outcome) in &state.marks {
+            let is_in_moodle = sent_marks.get(id) == outcome.marks.overall.as_ref()
+                || state.teachers_grades.contains_key(id);
+
+            // Nothing can be sent to a suspended student.
+            if outcome.attempt.is_some() && !is_in_moodle && !state.unlisted.contains(id) {
+                self.unsent.insert(id.clone());
             }
         }
-        Ok(unsent)
+        Ok(())
     }
 
     /// Returns the adjustments that apply to an attempt of `student`. `attempt` is the number of

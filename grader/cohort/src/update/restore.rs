@@ -37,6 +37,9 @@ impl Update {
         judgements.extend(earlier.judgements.clone());
         let state = ClassState {
             judgements,
+            // These are facts in Moodle, which no restoring undoes.
+            teachers_grades: current.teachers_grades.clone(),
+            first_final_report: current.first_final_report,
             same_work_since: current.same_work_since,
             revision: current.revision.clone(),
             unannounced: current.unannounced.clone(),

@@ -5,6 +5,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use jiff::Timestamp;
+
 use super::Update;
 use crate::entry::Scorer;
 use crate::layout::{ADJUSTMENTS, APPLIED_RUBRICS};
@@ -31,6 +33,8 @@ pub struct News {
     pub uploads: Vec<Upload>,
     /// The students to score even if nothing else about them has changed.
     pub concerned: BTreeSet<StudentId>,
+    /// The time at which the first final report was sent, by Moodle's clock.
+    pub first_final_report: Option<Timestamp>,
     /// Whether the class page must be brought up to date.
     pub needs_page: bool,
 }
@@ -44,11 +48,16 @@ impl Update {
         self.judge_unapplied_adjustments(catalog)?;
         self.take_in_news(&news.participants, news.uploads.clone(), catalog);
 
+        let state = &mut self.class.state;
+        state.first_final_report = state.first_final_report.or(news.first_final_report);
+
         let saved = self.saved.as_ref().expect("`sync` creates the class first");
         let state = &self.class.state;
         self.changes = saved.unannounced.clone().unwrap_or_default();
         self.changes.extend(changes::between(saved, state));
+        self.follow_online_grades(&catalog.rules)?;
 
+        let saved = self.saved.as_ref().expect("`sync` creates the class first");
         let (marks, changed) = self.score_news(saved, news.concerned.clone(), catalog)?;
 
         // The ledger is for another state if a run was killed while it wrote the outputs.
@@ -122,7 +131,10 @@ impl Update {
             }
         }
 
-        state.add_synced_uploads(uploads, &lines);
+        for versions in uploads.chunk_by(|a, b| a.stamp() == b.stamp()) {
+            let versions = state.merge_unchanged(versions.to_vec());
+            state.add_synced_uploads(versions, &lines);
+        }
         for (user, line) in &mut lines {
             line.group_change = earlier
                 .get(user)
@@ -173,7 +185,9 @@ impl Update {
         for student in &class.state.students {
             let id = &student.id;
             let is_unlisted_now = class.state.unlisted.contains(id) != saved.unlisted.contains(id);
-            if is_unlisted_now || earlier.get(id) != Some(&student) {
+            let has_other_grade =
+                class.state.teachers_grades.get(id) != saved.teachers_grades.get(id);
+            if is_unlisted_now || has_other_grade || earlier.get(id) != Some(&student) {
                 changed.insert(id.clone());
             }
 
@@ -241,6 +255,43 @@ impl ClassState {
         let is_back = change.from == new.upload;
         let has_new_work = has_uploaded(&new.upload, change.upload_count);
         (!is_back && !has_new_work).then_some(change)
+    }
+
+    /// Lets work keep its time if it was only saved again, which moves its time in Moodle. Takes
+    /// the `versions` in one upload, and returns those that the class must still add.
+    fn merge_unchanged(&mut self, mut versions: Vec<Upload>) -> Vec<Upload> {
+        let stamp = versions[0]
+            .stamp()
+            .cloned()
+            .expect("the upload is from Moodle");
+        let mut previous = Vec::from_iter(self.uploads.iter_mut().filter(|old| {
+            old.is_current
+                && old
+                    .stamp()
+                    .is_some_and(|it| it.owner == stamp.owner && *it != stamp)
+        }));
+
+        let old_contents = previous.iter().map(|old| old.version());
+        let is_readable = versions.iter().all(|new| new.error.is_none());
+        if !is_readable || !old_contents.eq(versions.iter().map(Upload::version)) {
+            return versions;
+        }
+
+        if previous[0]
+            .stamp()
+            .is_some_and(|old| old.attempt == stamp.attempt)
+        {
+            for old in &mut previous {
+                old.found.stamp = Some(stamp.clone());
+            }
+            return Vec::new();
+        }
+
+        // Moodle keeps the uploads of both attempts, so the class needs both stamps.
+        for new in &mut versions {
+            new.found.submitted_at = new.found.submitted_at.min(previous[0].found.submitted_at);
+        }
+        versions
     }
 
     /// Appends `uploads`, and names each after its owner among `lines`. The uploads with one stamp

@@ -1,10 +1,11 @@
 //! The command `sync --grades`, which sends the marks of a class as grades.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use super::{Exchange, Round};
 use crate::SyncError;
-use crate::grades::{Outcome, Sender, Sending};
+use crate::grades::{Outcome, Release, Sender, Sending};
+use crate::settings::list_due_dates;
 use moulinette_cohort::{Class, Reports};
 use moulinette_model::advise;
 
@@ -29,7 +30,8 @@ impl Exchange<'_> {
         self.record(&mut round)?;
 
         if sending.applies {
-            self.send_final_reports(&outcome.graded)?;
+            // This round sends the final reports.
+            self.work(None)?;
         }
         match outcome.fault.or(self.fault.take()) {
             Some(fault) => Err(fault),
@@ -60,9 +62,11 @@ impl Exchange<'_> {
         let reports = Reports::new(&round.class, &round.catalog)?;
         let participants = self.describe_participants(round, &round.class.state.uploads);
         let mut rows = BTreeMap::new();
+        let mut work = BTreeMap::new();
         for &user in participants.keys() {
             if let Some(student) = reports.student(user) {
                 rows.insert(user, reports.row(student)?);
+                work.insert(user, reports.name_marked_work(student));
             }
         }
 
@@ -74,22 +78,14 @@ impl Exchange<'_> {
             sending,
             participants: &participants,
             rows: rows.iter().map(|(user, row)| (*user, row)).collect(),
+            release: Some(Release {
+                work,
+                earlier_work: round.memory.graded.clone(),
+                course_due: list_due_dates(&round.catalog).pop().unwrap_or(0),
+                zone: round.catalog.rules.time_zone.clone(),
+                due_dates: BTreeMap::new(),
+            }),
         };
         sender.run()
-    }
-
-    /// Sends the final reports that the grades of the `graded` students allow.
-    fn send_final_reports(&mut self, graded: &BTreeSet<u64>) -> Result<(), SyncError> {
-        let reports = self.work(None)?.memory.reports;
-
-        let has_interim = |user: &&u64| reports.get(user).is_some_and(|report| !report.is_final);
-        let count = graded.iter().filter(has_interim).count();
-        if count > 0 {
-            (self.log)(&format!(
-                "Students who may still upload keep their interim report ({count}). A later `sync` \
-                 sends the final report once they cannot, as after the cut-off date."
-            ));
-        }
-        Ok(())
     }
 }

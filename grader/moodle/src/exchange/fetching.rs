@@ -79,7 +79,8 @@ impl Exchange<'_> {
         round: &Round,
         owners: &BTreeSet<String>,
     ) -> Result<(), SyncError> {
-        let Some(due) = first_due(&round.catalog) else {
+        let due_in_moodle = Some(self.moodle.settings.duedate).filter(|due| *due != 0);
+        let Some(due) = first_due(&round.catalog).or(due_in_moodle) else {
             return Ok(());
         };
 

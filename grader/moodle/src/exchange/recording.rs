@@ -138,6 +138,7 @@ impl Exchange<'_> {
             participants: participants.into_values().collect(),
             uploads: round.fetched.clone(),
             concerned: round.concerned.clone(),
+            first_final_report: round.memory.first_final_report,
             needs_page: self.needs_page,
         };
         update.follow_moodle(&news, &round.catalog)?;

@@ -3,31 +3,31 @@
 use jiff::Timestamp;
 
 use super::fetching::may_release_results;
-use super::{Exchange, Round, closing};
+use super::{Exchange, Round};
 use crate::SyncError;
-use crate::answers::Submission;
 use crate::feedback::{self, Delivery, Report};
 use crate::memory::{Memory, SentReport};
 use crate::record::RELEASED;
 use crate::snapshot::DEFAULT_GROUP;
-use moulinette_cohort::export::SentGrades;
-use moulinette_cohort::{Reports, Stage, Stamp, Student};
+use moulinette_cohort::{Reports, Stamp, Student};
 use moulinette_course::catalog::Catalog;
 
 /// The data from which the reports of one batch are made.
 struct Batch<'r> {
     catalog: &'r Catalog,
     reports: Reports<'r>,
-    sent_grades: SentGrades,
     memory: &'r mut Memory,
 }
 
-/// A student who has an upload, and so must have a report.
+/// A student who may need a report.
 struct Recipient<'r> {
     user: u64,
     student: &'r Student,
-    /// The upload that the report is about.
-    stamp: Stamp,
+    /// The upload that the report is about, or `None` if Moodle has none. Such a student gets only
+    /// the final report, on a mark that was given by hand.
+    stamp: Option<Stamp>,
+    /// Moodle's number of the attempt that gets the report.
+    attempt: u32,
     /// Whether the upload is that of the default group, which is never graded.
     lacks_group: bool,
 }
@@ -54,7 +54,6 @@ impl Exchange<'_> {
         let mut batch = Batch {
             catalog: &round.catalog,
             reports: Reports::new(&round.class, &round.catalog)?,
-            sent_grades: SentGrades::open(&self.dir, self.moodle.settings.grade)?,
             memory: &mut round.memory,
         };
 
@@ -75,24 +74,32 @@ impl Exchange<'_> {
         Ok(())
     }
 
-    /// Returns `user` with their last upload, or `None` if Moodle has no upload to report on.
+    /// Returns `user` with their last upload, or `None` if the class lacks the student or that upload.
     fn find_recipient<'r>(&self, reports: &Reports<'r>, user: u64) -> Option<Recipient<'r>> {
         let student = reports.student(user)?;
-        let latest = self.snapshot.submission(user)?;
+        let latest_attempt = self.snapshot.attempt(user);
+        let in_moodle = self.snapshot.submission(user).and_then(|it| it.stamp());
         let lacks_group = self.snapshot.owner(user) == DEFAULT_GROUP;
         let stamp = if lacks_group {
-            latest.stamp()?
+            in_moodle.as_ref()
         } else {
-            reports.last_upload(student)?.stamp()?.clone()
+            reports
+                .last_upload(student)
+                .and_then(|upload| upload.stamp())
         };
 
         // Moodle keeps the uploads of earlier attempts, but not the earlier uploads of one attempt.
-        let is_earlier_attempt = stamp.attempt < latest.attemptnumber;
-        let still_exists = is_earlier_attempt || latest.stamp().as_ref() == Some(&stamp);
-        still_exists.then_some(Recipient {
+        let stamp =
+            stamp.filter(|it| it.attempt < latest_attempt || in_moodle.as_ref() == Some(it));
+        if stamp.is_none() && in_moodle.is_some() {
+            return None;
+        }
+
+        Some(Recipient {
             user,
             student,
-            stamp,
+            stamp: stamp.cloned(),
+            attempt: stamp.map_or(latest_attempt, |stamp| stamp.attempt),
             lacks_group,
         })
     }
@@ -103,7 +110,7 @@ impl Exchange<'_> {
         batch: &mut Batch<'r>,
         recipient: &Recipient<'r>,
     ) -> Result<(), SyncError> {
-        let Some(kind) = self.choose_report(batch, recipient)? else {
+        let Some(kind) = self.choose_report(batch, recipient) else {
             return Ok(());
         };
         let is_final = kind == Kind::Final;
@@ -119,12 +126,19 @@ impl Exchange<'_> {
         let Some(html) = self.render(&batch.reports, recipient, is_final)? else {
             return Ok(());
         };
-        if may_release_results(batch.catalog) && !self.knows_due_date(recipient) {
+        if !is_final && may_release_results(batch.catalog) && !self.knows_due_date(recipient) {
             return Ok(());
         }
 
+        // The time is stored first, so that it holds even if the run is killed.
+        if is_final && batch.memory.first_final_report.is_none() {
+            batch.memory.first_final_report =
+                Timestamp::from_second(self.moodle.client.time()).ok();
+            batch.memory.save(&self.dir)?;
+        }
+
         let sent = SentReport {
-            upload: recipient.stamp.digest.clone(),
+            upload: recipient.stamp.as_ref().map(|stamp| stamp.digest.clone()),
             inputs,
             is_final,
             saved: None,
@@ -133,38 +147,33 @@ impl Exchange<'_> {
     }
 
     /// Returns the kind of report to send to `recipient`, or `None` if their report stays.
-    fn choose_report<'r>(
-        &mut self,
-        batch: &Batch<'r>,
-        recipient: &Recipient<'r>,
-    ) -> Result<Option<Kind>, SyncError> {
-        let sent = batch.memory.reports.get(&recipient.user);
-        let sent = sent.filter(|report| report.upload == recipient.stamp.digest);
+    fn choose_report<'r>(&mut self, batch: &Batch<'r>, recipient: &Recipient<'r>) -> Option<Kind> {
+        let graded_work = batch.memory.graded.get(&recipient.user);
+        let is_released =
+            graded_work.is_some_and(|it| *it == batch.reports.name_marked_work(recipient.student));
+        let is_final = is_released && self.has_its_grade(batch, recipient);
 
-        // A final report is never taken back, and changes only along with the grade.
-        if let Some(report) = sent.filter(|report| report.is_final) {
-            if self.is_current(batch, recipient, report) {
-                return Ok(None);
+        if let Some(sent) = batch.memory.reports.get(&recipient.user) {
+            let upload = recipient.stamp.as_ref().map(|stamp| &stamp.digest);
+            let is_same_upload = sent.upload.as_ref() == upload;
+
+            // A final report changes only along with the grade, or for an upload that may count.
+            let stays = if sent.is_final && !is_final {
+                is_released || is_same_upload
+            } else {
+                sent.is_final == is_final
+                    && is_same_upload
+                    && self.is_current(batch, recipient, sent)
+            };
+            if stays {
+                return None;
             }
-            return Ok(self.may_get_final(batch, recipient)?.then_some(Kind::Final));
         }
 
-        if self.may_get_final(batch, recipient)? {
-            return Ok(Some(Kind::Final));
+        if is_final {
+            return Some(Kind::Final);
         }
-        if sent.is_some_and(|report| self.is_current(batch, recipient, report)) {
-            return Ok(None);
-        }
-        Ok(Some(Kind::Interim))
-    }
-
-    /// Returns whether `recipient` has their grade, and can upload no more.
-    fn may_get_final<'r>(
-        &mut self,
-        batch: &Batch<'r>,
-        recipient: &Recipient<'r>,
-    ) -> Result<bool, SyncError> {
-        Ok(self.has_its_grade(batch, recipient) && self.is_closed(recipient)?)
+        recipient.stamp.as_ref().map(|_| Kind::Interim)
     }
 
     /// Returns whether the student's own due date was read. If it was not, arranges for another try.
@@ -189,66 +198,30 @@ impl Exchange<'_> {
         sent: &SentReport,
     ) -> bool {
         let grades = &self.snapshot.grades;
-        let grade = grades.get(recipient.user, recipient.stamp.attempt);
+        let grade = grades.get(recipient.user, recipient.attempt);
         let was_saved_since = grade.is_some_and(|grade| sent.saved != Some(grade.last_save()));
 
         let reports = &batch.reports;
         !was_saved_since && sent.inputs == reports.digest_inputs(recipient.student, sent.is_final)
     }
 
-    /// Returns whether the instructor has sent the student's grade, and that grade is still both
-    /// Moodle's and the class's.
+    /// Returns whether the student's grade in Moodle is the mark that the class has.
     fn has_its_grade<'r>(&mut self, batch: &Batch<'r>, recipient: &Recipient<'r>) -> bool {
-        let user = recipient.user;
-        if recipient.lacks_group || !batch.memory.graded.contains(&user) {
-            return false;
-        }
-
-        // The grade may have opened another attempt, which must hold no work.
-        let latest = self.snapshot.submission(user);
-        let is_latest = latest.and_then(Submission::stamp).as_ref() == Some(&recipient.stamp);
-        let is_reopened = latest.map(Submission::stage) == Some(Stage::Reopened);
-        if !is_latest && !is_reopened {
-            return false;
-        }
-
-        // The gradebook counts if it overrides the grade. It also stands in for the list of grades,
-        // which lacks earlier attempts and students who joined a group late.
-        let listed = self.snapshot.grades.get(user, recipient.stamp.attempt);
-        let in_moodle = match self.snapshot.gradebook.get(&user) {
-            Some(entry) if entry.is_locked() || listed.is_none() => entry.graderaw,
-            _ => listed.and_then(|grade| grade.number()),
-        };
-
-        let Some(row) = batch.reports.recorded_row(recipient.student) else {
+        let Ok(shown) = self.snapshot.read_grade(&self.moodle, recipient.user) else {
+            self.is_outdated = true;
             return false;
         };
-        let in_class = batch.sent_grades.grade_of(&row);
-        let (Some(in_moodle), Some(in_class)) = (in_moodle, in_class) else {
+        let row = batch.reports.recorded_row(recipient.student);
+        let (Some(grade), Some(row)) = (shown.counted(), row) else {
             return false;
         };
 
-        if in_moodle != in_class {
-            let text = if batch.sent_grades.has_sent_mark(&row) {
-                format!("the grade was changed to {in_moodle} in Moodle; the mark gives {in_class}")
-            } else {
-                format!("the mark now gives {in_class}; Moodle still has the grade {in_moodle}")
-            };
+        let agrees = row.has_grade(grade, self.moodle.settings.grade);
+        if !agrees {
+            let text = format!("the mark no longer gives {grade}, which Moodle has as the grade");
             self.log_once(recipient.student.id.as_str(), text);
         }
-        in_moodle == in_class
-    }
-
-    /// Returns whether the work of `recipient` is closed. It counts as open if Moodle does not tell.
-    fn is_closed(&mut self, recipient: &Recipient<'_>) -> Result<bool, SyncError> {
-        match closing::is_closed(&self.moodle, &self.snapshot, recipient.user) {
-            Err(SyncError::Answer(reason)) => {
-                let id = recipient.student.id.as_str();
-                self.log_once(id, format!("no final report is sent: {reason}"));
-                Ok(false)
-            }
-            result => result,
-        }
+        agrees
     }
 
     /// Returns the reason why Moodle would hide a report from `user`, if the lists show one.
@@ -269,7 +242,7 @@ impl Exchange<'_> {
         recipient: &Recipient<'r>,
         is_final: bool,
     ) -> Result<Option<String>, SyncError> {
-        if recipient.lacks_group {
+        if recipient.lacks_group && !is_final {
             let submission = self.snapshot.submission(recipient.user);
             let seconds = submission.map_or(0, |submission| submission.timemodified);
             let submitted_at = Timestamp::from_second(seconds).unwrap_or_default();
@@ -297,7 +270,7 @@ impl Exchange<'_> {
         let workflow_state = self.snapshot.workflow_state(recipient.user).to_owned();
         let report = Report {
             user: recipient.user,
-            stamp: Some(&recipient.stamp),
+            stamp: recipient.stamp.as_ref(),
             html,
             workflow_state: &workflow_state,
             dir: &self.dir,

@@ -20,7 +20,17 @@ impl Sender<'_> {
             {
                 outcome.concerned.insert(row.student.id.clone());
             }
-            decisions.push((self.decide(sent, &shown), shown));
+
+            let mut decision = self.decide(sent, &shown);
+            let releases_report = match decision {
+                Decision::Send(_) => true,
+                Decision::Keep(_) => !self.is_released(user),
+                Decision::Refuse(_) => false,
+            };
+            if releases_report && let Some(reason) = self.find_reason_to_wait(members)? {
+                decision = Decision::Refuse(reason);
+            }
+            decisions.push((decision, shown));
         }
 
         // The first member's grade would open the group's next attempt, and the other members'
@@ -34,7 +44,7 @@ impl Sender<'_> {
             let user = shown.user;
             match decision {
                 Decision::Keep(grade) => {
-                    self.tell(user, &format!("{grade:.2}, which Moodle has already"));
+                    self.tell(user, &self.describe_kept_grade(grade, &shown));
                     outcome.graded.insert(user);
                 }
                 Decision::Refuse(reason) => self.tell(user, &describe_refusal(&reason, &shown)),
@@ -63,11 +73,27 @@ impl Sender<'_> {
     /// Describes the new `grade` of a student, for whom Moodle has `shown` the present grade.
     fn describe_grade(&self, grade: f64, shown: &ShownGrade) -> String {
         let mut text = format!("{grade:.2}");
-        if let Some(old) = shown.grade {
-            text += &format!(", in place of {old:.2}");
+        if shown.is_missing_in_gradebook && shown.grade == Some(grade) {
+            text += " again, because the gradebook lacks it";
+        } else if let Some(old) = shown.grade {
+            // A rescaled grade may differ only in a further decimal.
+            let decimals = if (old - grade).abs() < 0.009 { 5 } else { 2 };
+            text += &format!(", in place of {old:.decimals$}");
         }
+        self.add_remarks(text, shown.user)
+    }
 
-        for remark in &self.rows[&shown.user].attention {
+    /// Describes a `grade` that Moodle has `shown`, and that stays.
+    fn describe_kept_grade(&self, grade: f64, shown: &ShownGrade) -> String {
+        let mut text = format!("{grade:.2}, which Moodle has already");
+        if shown.is_missing_in_gradebook {
+            text += ", but its gradebook has not; save the grade in Moodle again";
+        }
+        self.add_remarks(text, shown.user)
+    }
+
+    fn add_remarks(&self, mut text: String, user: u64) -> String {
+        for remark in &self.rows[&user].attention {
             text += &format!("; {}", remark.text);
         }
         text

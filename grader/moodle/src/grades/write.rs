@@ -62,6 +62,11 @@ impl Sender<'_> {
             return Err(SyncError::Answer(problem.to_owned()));
         }
 
+        if feedback::has_large_teachers_file(self.moodle, &record.given(write.attempt))? {
+            let problem = format!("the report cannot follow: {}", feedback::LARGE_FILE);
+            return Err(SyncError::Answer(problem));
+        }
+
         let decision = self.decide(sent, &record.shown_grade(self.moodle, &entry));
         let has_same_grade = common_grade([&decision]) == Some(write.grade) && !entry.is_locked();
 
@@ -79,7 +84,7 @@ impl Sender<'_> {
         }
 
         if decision == Decision::Send(write.grade) {
-            sent.add(user, write.grade);
+            sent.add(user, write.attempt, write.grade);
         }
         Ok(record)
     }

@@ -313,11 +313,25 @@ impl Services<'_> {
         let mut rows = Vec::new();
         for (&id, user) in &self.site.users {
             if id == wanted || (wanted == 0 && !user.is_suspended) {
+                // An empty grade hides its exclusion.
+                let status = match user.gradebook {
+                    None => Some("novalue"),
+                    Some(_) => user.is_excluded.then_some("dropped"),
+                };
+                let percentage = user.gradebook.map_or("-".to_owned(), |grade| {
+                    format!(
+                        "{:.*} %",
+                        self.site.decimals,
+                        100.0 * grade / self.site.maximum
+                    )
+                });
                 let item = json!({
                     "itemmodule": "assign", "iteminstance": 7, "itemnumber": 0,
                     "graderaw": user.gradebook, "gradeishidden": user.is_hidden,
                     "gradeislocked": self.site.is_column_locked,
                     "gradeisoverridden": user.is_overridden,
+                    "gradedategraded": user.overridden_at, "status": status,
+                    "percentageformatted": percentage,
                 });
                 let total = json!({"itemmodule": null, "iteminstance": 7, "itemnumber": null});
                 rows.push(json!({"userid": id, "gradeitems": [total, item]}));

@@ -22,6 +22,8 @@ pub type Files = BTreeMap<String, (i64, Vec<u8>)>;
 pub struct Site {
     pub now: i64,
     pub maximum: f64,
+    /// The number of decimals with which grades are shown, also in the grading form.
+    pub decimals: usize,
     pub due: i64,
     pub cutoff: i64,
     /// The cut-off dates that overrides give to groups.
@@ -54,6 +56,8 @@ pub struct Site {
     pub(super) drafts: Vec<Files>,
     /// The entries of teachers, by user and attempt. The services never change this field.
     pub entered: BTreeMap<(u64, u32), Entered>,
+    /// The last grade from the services, as a fraction of the maximum, by user and attempt.
+    pub sent_shares: BTreeMap<(u64, u32), f64>,
     /// The name of each request so far.
     pub requests: Vec<String>,
     /// A line for each report and each grade that the services have stored.
@@ -68,6 +72,7 @@ pub struct User {
     pub is_latecomer: bool,
     /// Whether the student was ever listed under blind marking, which gives them their number.
     pub has_number: bool,
+    /// Whether the student is suspended, unenrolled, or barred by a condition on groups.
     pub is_suspended: bool,
     pub extension: i64,
     pub overridden_due: i64,
@@ -78,6 +83,10 @@ pub struct User {
     pub gradebook: Option<f64>,
     pub is_overridden: bool,
     pub is_hidden: bool,
+    /// The time of the override in the gradebook.
+    pub overridden_at: Option<i64>,
+    /// Whether the gradebook excludes the grade from its total.
+    pub is_excluded: bool,
 }
 
 #[derive(Debug, Clone)]
@@ -122,6 +131,7 @@ impl Site {
         Self {
             now: 1_800_000_000,
             maximum: 20.0,
+            decimals: 2,
             takes_feedback_files: true,
             reopen_method: "manual",
             max_attempts: 3,
@@ -212,7 +222,8 @@ impl Site {
         self.opens <= self.now && !is_cut_off && !is_final && !student.is_locked
     }
 
-    /// Replaces the files of the latest attempt of `user`. The clock does not move.
+    /// Replaces the files of the latest attempt of `user`. The clock does not move. Online text
+    /// alone is an upload without files.
     pub fn upload(&mut self, user: u64, files: &[(&str, &str)]) {
         let now = self.now;
         let status = if self.has_drafts {
@@ -231,7 +242,7 @@ impl Site {
         submission.status = status;
     }
 
-    /// Submits the draft of `user`.
+    /// Submits the draft of `user`, or saves submitted work again. The files keep their times.
     pub fn submit(&mut self, user: u64) {
         let now = self.now;
         let submission = self.submission(user, self.attempt(user));
@@ -272,18 +283,81 @@ impl Site {
 
         // The form has no field for a grade that the gradebook overrides.
         let grade = entered.grade.filter(|_| !self.users[&user].is_overridden);
+        let is_ours = grade.is_some_and(|grade| self.was_sent((user, attempt), grade));
         let known = self.entered.entry((user, attempt)).or_default();
-        known.grade = grade.or(known.grade);
+        known.grade = grade.or(known.grade).filter(|_| !is_ours);
         known.comment = entered.comment.clone().or(known.comment.take());
         known.files.extend(entered.files);
 
+        // The form is filled with the rounded grade, so even a comment alone saves that number.
+        let stored = self.row(user, attempt).grade;
+        let in_form = format!("{stored:.*}", self.decimals).parse().ok();
         let grading = Grading {
-            grade,
+            grade: grade.or(in_form),
             comment: entered.comment,
             files: Some(files),
             workflow_state: None,
         };
         self.apply(TEACHER, user, attempt, attempt, grading);
+    }
+
+    /// Returns whether the services have last stored `grade` for this user and attempt. A teacher who
+    /// enters that grade again decides nothing.
+    fn was_sent(&self, key: (u64, u32), grade: f64) -> bool {
+        let share = self.sent_shares.get(&key);
+        share.is_some_and(|share| (share * self.maximum - grade).abs() < 0.006)
+    }
+
+    /// Lets a teacher enter `grade` for `user` in the gradebook.
+    pub fn override_grade(&mut self, user: u64, grade: f64) {
+        let student = self.users.entry(user).or_default();
+        student.is_overridden = true;
+        student.overridden_at = Some(self.now);
+        student.gradebook = Some(grade);
+    }
+
+    /// Releases the grade of `user` in bulk, which leaves the grader as it is.
+    pub fn release(&mut self, user: u64) {
+        let row = self.grades.get(&(user, self.attempt(user)));
+        let student = self.users.entry(user).or_default();
+        student.workflow_state = "released".to_owned();
+        if !self.is_blind && !student.is_overridden {
+            student.gradebook = row.map(|row| row.grade).filter(|grade| *grade >= 0.0);
+        }
+    }
+
+    /// Unenrols `user`, and enrols the student again. Only the gradebook loses its entry.
+    pub fn enrol_again(&mut self, user: u64) {
+        let student = self.users.entry(user).or_default();
+        student.gradebook = None;
+        student.is_overridden = false;
+        student.is_excluded = false;
+    }
+
+    /// Sets a new `maximum`, and rescales the grades. Their graders and times stay, and so do
+    /// overrides.
+    pub fn rescale(&mut self, maximum: f64) {
+        let stored = self.grades.values_mut().map(|row| &mut row.grade);
+        let entered = self.entered.values_mut().flat_map(|it| &mut it.grade);
+        let not_overridden = self.users.values_mut().filter(|it| !it.is_overridden);
+        let in_gradebook = not_overridden.flat_map(|it| &mut it.gradebook);
+        for grade in stored.chain(entered).chain(in_gradebook) {
+            if *grade > 0.0 {
+                *grade *= maximum / self.maximum;
+            }
+        }
+        self.maximum = maximum;
+    }
+
+    /// Resets the course, which keeps the assignment's ID and settings.
+    pub fn reset(&mut self) {
+        self.submissions.clear();
+        self.grades.clear();
+        self.entered.clear();
+        for student in self.users.values_mut() {
+            student.extension = 0;
+            student.gradebook = None;
+        }
     }
 
     /// Returns the grade and the feedback of an attempt, and creates both if need be.
@@ -341,6 +415,9 @@ impl Site {
         row.grade = grade;
         row.grader = grader as i64;
         row.time = now;
+        if grader == ACCOUNT && grading.grade == Some(grade) {
+            self.sent_shares.insert((user, attempt), grade / maximum);
+        }
         if attempt == latest {
             self.pass_to_gradebook(user, attempt, grade);
         }

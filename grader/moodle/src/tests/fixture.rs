@@ -186,8 +186,26 @@ impl Fixture {
         self.run(&mut self.stub(), |it| it.run_once()).unwrap();
     }
 
-    /// Runs `sync --grades`, and returns what it printed.
+    /// Lets `user` upload again, within an extension for everybody that then ends.
+    pub fn resubmit(&self, user: u64, id: u32, passes: u8) {
+        let mut site = self.moodle.site();
+        site.now += 60;
+        upload(&mut site, user, id, passes);
+
+        let now = site.now;
+        site.users.values_mut().for_each(|it| it.extension = now);
+        site.now += 60;
+    }
+
+    /// Waits for the due date, and then runs [`Self::grades_now`].
     pub fn grades(&self, applies: bool, allowed: &[Withheld]) -> Result<String, SyncError> {
+        let now = self.moodle.site().now;
+        self.moodle.site().now = now.max(DUE) + 1;
+        self.grades_now(applies, allowed)
+    }
+
+    /// Runs `sync --grades`, and returns what it printed.
+    pub fn grades_now(&self, applies: bool, allowed: &[Withheld]) -> Result<String, SyncError> {
         self.log.take();
         let allowed = allowed.to_vec();
         self.run(&mut self.stub(), |it| {

@@ -46,8 +46,8 @@ struct World {
     has_faults: bool,
     /// The attempts after the last request, if only people may have opened one since.
     attempts: Option<[u32; 3]>,
-    /// The students who, at some request, could upload no more, and neither could a teammate.
-    closed: BTreeSet<u64>,
+    /// The students who, at some request, were past their due date, as were all teammates.
+    past_due: BTreeSet<u64>,
     /// For each student, the latest attempt from which an upload was removed.
     emptied_attempts: BTreeMap<u64, u32>,
     /// How often each kind of event has happened, over all histories.
@@ -66,7 +66,7 @@ impl World {
         let user = self.dice.pick(&USERS);
         site.now += self.dice.pick(&[0, 0, 1, 100, 30_000]);
 
-        match self.dice.below(18) {
+        match self.dice.below(22) {
             0..=7 if site.can_upload(user) => {
                 upload(site, user, count, self.dice.below(16) as u8);
                 if site.has_drafts && !self.dice.one_in(4) {
@@ -91,19 +91,20 @@ impl World {
             11 => site.reopen(user),
             12 if site.can_upload(user) => self.remove_upload(site, user),
             13 => site.users.get_mut(&user).unwrap().extension = site.now + 50_000,
-            14 => {
-                let student = site.users.get_mut(&user).unwrap();
-                student.is_overridden = true;
-                student.gradebook = Some(13.0);
-            }
+            14 => site.override_grade(user, 13.0),
             15 => {
                 let cutoff = self.dice.pick(&[0, site.now + 50_000]);
                 site.users.get_mut(&user).unwrap().overridden_cutoff = Some(cutoff);
             }
             16 => site.users.get_mut(&user).unwrap().is_locked ^= true,
-            _ if site.has_workflow => {
-                site.users.get_mut(&user).unwrap().workflow_state = "released".to_owned()
+            17 if site.can_upload(user) && site.status(user) == "submitted" => site.submit(user),
+            18 => {
+                // The grade may now be sent again, perhaps by way of a teammate.
+                site.enrol_again(user);
+                site.writes.clear();
             }
+            19 => site.users.get_mut(&user).unwrap().is_excluded = true,
+            _ if site.has_workflow => site.release(user),
             _ if site.has_groups => {
                 site.users.get_mut(&user).unwrap().group = 1 + self.dice.below(2)
             }
@@ -132,7 +133,7 @@ impl World {
             return Some(Fault::Overloaded);
         }
         self.check_attempts(site);
-        self.note_closed_work(site);
+        self.note_past_due(site);
 
         // People act at any time but between the last read and the write.
         if matches!(request, "upload" | "download" | "mod_assign_get_user_flags")
@@ -172,15 +173,15 @@ impl World {
         ]))
     }
 
-    fn note_closed_work(&mut self, site: &Site) {
+    fn note_past_due(&mut self, site: &Site) {
         for user in USERS {
             let is_teammate = |other: &u64| {
                 let shares_group = site.users[other].group == site.users[&user].group;
                 *other == user || (site.has_groups && shares_group)
             };
             let mut team = USERS.into_iter().filter(is_teammate);
-            if !team.any(|member| site.can_upload(member)) {
-                self.closed.insert(user);
+            if team.all(|member| site.now > DUE.max(site.users[&member].extension)) {
+                self.past_due.insert(user);
             }
         }
     }
@@ -208,11 +209,12 @@ fn copy(from: &Path, to: &Path) {
 
 fn draw_site(dice: &mut Dice) -> Site {
     let mut site = Site::new(3);
+    site.now = DUE - dice.pick(&[100, 20_000, 80_000]);
     site.has_groups = dice.one_in(3);
     site.has_drafts = dice.one_in(4);
     site.is_blind = dice.one_in(4);
     site.has_workflow = dice.one_in(8);
-    site.cutoff = dice.pick(&[0, DUE, site.now + 20_000]);
+    site.cutoff = dice.pick(&[0, 0, DUE, site.now + 20_000]);
     site.reopen_method = dice.pick(&["manual", "automatic", "untilpass"]);
     for (user, group) in site.users.values_mut().zip([1, 1, 2]) {
         user.group = group;
@@ -275,6 +277,13 @@ fn check_safety(fixture: &Fixture, world: &World, was_told: bool) {
     assert_entries_are_intact(&site);
     assert!(was_told || !site.writes.iter().any(|it| it.starts_with("grade")));
 
+    for (user, _) in site.sent_shares.keys() {
+        assert!(
+            world.past_due.contains(user),
+            "user {user} has a grade too early"
+        );
+    }
+
     // No write repeats the last write of its kind, unless a group's grade came between them.
     let mut last = BTreeMap::new();
     for write in &site.writes {
@@ -288,7 +297,7 @@ fn check_safety(fixture: &Fixture, world: &World, was_told: bool) {
     for &(user, attempt) in site.grades.keys() {
         let report = fixture.report(user, attempt);
         let is_final = report.contains("spec/c") || report.contains(PRIVATE_INPUT);
-        let may_be_final = was_told && world.closed.contains(&user);
+        let may_be_final = was_told && world.past_due.contains(&user);
         assert!(may_be_final || !is_final, "user {user} has a final report");
     }
 }
@@ -313,6 +322,10 @@ fn check_reports(fixture: &Fixture, world: &mut World) {
 
         let source = String::from_utf8_lossy(&files["/ex/src/lib.rs"].1).into_owned();
         let report = fixture.report(id, attempt);
+        if report.contains("only if your teacher accepts") {
+            world.note("unaccepted upload");
+            continue;
+        }
         assert!(
             report.contains(source.trim()),
             "user {id} lacks the report on {source}"
@@ -322,6 +335,52 @@ fn check_reports(fixture: &Fixture, world: &mut World) {
         } else {
             "final report"
         });
+    }
+}
+
+/// Sends the grades once all work is due. Asserts that each total is the grade in the gradebook,
+/// and that this grade has the report that explains it.
+fn check_grades(fixture: &Fixture, world: &mut World) {
+    fixture.moodle.site().now += 200_000;
+    let maximum = world.dice.pick(&[20.0, 20.0, 100.0]);
+    fixture.moodle.site().rescale(maximum);
+    let result = fixture.grades(true, &[]);
+
+    let site = fixture.moodle.site().clone();
+    assert_entries_are_intact(&site);
+
+    // These settings can keep a grade from the gradebook, or a report from its student.
+    let is_joint = site.has_groups && site.reopen_method != "manual";
+    if site.is_blind || site.has_workflow || is_joint {
+        return;
+    }
+
+    let printed = result.unwrap();
+    let mut term = fixture.term();
+    term.hold_back_unsent_marks().unwrap();
+    for (row, (&id, user)) in term.totals().unwrap().rows.iter().zip(&site.users) {
+        let Some(total) = row.mark else { continue };
+        let Some(grade) = user.gradebook else {
+            let is_told = printed.contains("its gradebook has not");
+            assert!(total.number() == 0.0 || is_told, "user {id}: {printed}");
+            continue;
+        };
+        assert!(
+            row.has_grade(grade, maximum),
+            "user {id} has {grade} for {total}: {printed}"
+        );
+        assert!(!user.is_excluded, "the exclusion of user {id} is ignored");
+
+        if user.is_overridden && site.reopen_method != "manual" {
+            continue;
+        }
+        let report =
+            fs::read_to_string(fixture.dir().join(format!("reports/user-{id}.html"))).unwrap();
+        let has_report = (0..=site.attempt(id)).any(|it| fixture.report(id, it) == report);
+        assert!(has_report, "user {id} lacks the final report: {printed}");
+        if report.contains("A teacher entered") {
+            world.note("teacher's grade");
+        }
     }
 }
 
@@ -335,7 +394,7 @@ fn run_history(seed: u64, events: BTreeMap<&'static str, u32>) -> BTreeMap<&'sta
         is_killed: false,
         has_faults: false,
         attempts: None,
-        closed: BTreeSet::new(),
+        past_due: BTreeSet::new(),
         emptied_attempts: BTreeMap::new(),
         events,
     }));
@@ -360,9 +419,10 @@ fn run_history(seed: u64, events: BTreeMap<&'static str, u32>) -> BTreeMap<&'sta
     fixture.moodle.intercept(None);
     fixture.sync();
     let mut world = world.lock().unwrap();
-    world.note_closed_work(&fixture.moodle.site());
+    world.note_past_due(&fixture.moodle.site());
     check_safety(&fixture, &world, was_told);
     check_reports(&fixture, &mut world);
+    check_grades(&fixture, &mut world);
     assert!(
         !world
             .events
@@ -396,7 +456,7 @@ fn random_histories_do_no_damage_and_end_with_all_reports() {
         let kinds = BTreeSet::from_iter(events.into_keys());
         assert_eq!(
             kinds.len(),
-            7,
+            9,
             "some kind of event never happened: {kinds:?}"
         );
     }

@@ -3,20 +3,19 @@
 use std::cell::RefCell;
 
 use super::fixture::{DUE, Fixture, upload};
-use crate::outdated::list_outdated;
 use crate::testing::{Entered, Fault, Site};
 use crate::{Sending, send_totals};
 use moulinette_cohort::export::Withheld;
 
 /// Returns a class whose only student has work that earns 10 of 20.
-fn with_upload() -> Fixture {
+pub fn with_upload() -> Fixture {
     let mut site = Site::new(1);
     upload(&mut site, 11, 1, 0b0011);
     Fixture::new(site)
 }
 
 /// Lets a teacher save `grade` with a comment. The grade -1 is none.
-fn enter(fixture: &Fixture, grade: f64) {
+pub fn enter(fixture: &Fixture, grade: f64) {
     let entered = Entered {
         grade: Some(grade),
         comment: Some("Come and see me".to_owned()),
@@ -28,10 +27,9 @@ fn enter(fixture: &Fixture, grade: f64) {
 /// Runs `term --moodle --apply` for `class`, with the assignment of `target`. Returns the log.
 fn send_term(class: &Fixture, target: &Fixture) -> String {
     let dir = class.path("term");
+    class.sync();
     let mut term = class.term();
     term.hold_back_unsent_marks().unwrap();
-    term.hold_back_outdated(|synced, rules| list_outdated(synced, rules, class.connect()?))
-        .unwrap();
     let mut totals = term.totals().unwrap();
     term.publish(&mut totals, &dir).unwrap();
 
@@ -54,14 +52,16 @@ fn send_term(class: &Fixture, target: &Fixture) -> String {
 
 #[test]
 fn withdrawn_grade_is_sent_again_only_on_request() {
-    let preludes: [fn(&Fixture); 4] = [
+    let preludes: [fn(&Fixture); 5] = [
         |_| {},
+        // The teacher first gives another grade.
+        |fixture| enter(fixture, 14.0),
         // The teacher first saves our grade again.
         |fixture| enter(fixture, 10.0),
         // An earlier attempt has the same grade.
         |fixture| {
             fixture.moodle.site().reopen(11);
-            upload(&mut fixture.moodle.site(), 11, 2, 0b0011);
+            fixture.resubmit(11, 2, 0b0011);
         },
         // An adjustment that is older than the withdrawal decides nothing.
         |fixture| fixture.adjust("adjustment = [{ student = 'user-11', mark = 10, reason = 'A' }]"),
@@ -110,7 +110,7 @@ fn withdrawal_is_noticed_after_a_run_that_never_read_the_grade_back() {
 }
 
 #[test]
-fn reopened_attempt_and_cleared_grade_of_a_teacher_are_no_withdrawals() {
+fn reopened_attempt_is_no_withdrawal() {
     let fixture = with_upload();
     fixture.grades(true, &[]).unwrap();
     fixture.moodle.site().reopen(11);
@@ -118,31 +118,9 @@ fn reopened_attempt_and_cleared_grade_of_a_teacher_are_no_withdrawals() {
     assert!(printed.contains("10.00, which Moodle has already"));
     assert_eq!(fixture.totals(), [Some(10.0)]);
 
-    upload(&mut fixture.moodle.site(), 11, 2, 0b0111);
+    fixture.resubmit(11, 2, 0b0111);
     fixture.grades(true, &[]).unwrap();
     assert_eq!(fixture.gradebook(), [Some(15.0)]);
-
-    let fixture = with_upload();
-    fixture.grades(true, &[]).unwrap();
-    enter(&fixture, 14.0);
-    fixture.sync();
-    assert!(fixture.has_logged("changed to 14 in Moodle"));
-    enter(&fixture, -1.0);
-    fixture.grades(true, &[]).unwrap();
-    assert_eq!(fixture.gradebook(), [Some(10.0)]);
-}
-
-#[test]
-fn dispute_gives_the_mark_on_the_scale_of_the_course() {
-    let mut site = Site::new(1);
-    site.maximum = 100.0;
-    let fixture = Fixture::new(site);
-
-    for (grade, advice) in [(70.0, "`mark = 14`"), (70.01, "no mark out of 20")] {
-        enter(&fixture, grade);
-        let printed = fixture.grades(false, &[]).unwrap();
-        assert!(printed.contains(advice), "{printed}");
-    }
 }
 
 #[test]
@@ -159,7 +137,7 @@ fn total_waits_for_the_grade_of_the_present_mark() {
 
     // The next upload passes the secret test.
     let writes = target.moodle.site().writes.clone();
-    upload(&mut class.moodle.site(), 11, 2, 0b0111);
+    class.resubmit(11, 2, 0b0111);
     class.sync();
     send_term(&class, &target);
     assert_eq!(target.moodle.site().writes, writes);
@@ -172,30 +150,7 @@ fn total_waits_for_the_grade_of_the_present_mark() {
 }
 
 #[test]
-fn total_waits_for_a_sync_after_a_change_in_moodle() {
-    let changes: [fn(&Fixture); 4] = [
-        |class| upload(&mut class.moodle.site(), 11, 2, 0b0111),
-        |class| class.moodle.site().remove_upload(11),
-        |class| enter(class, 19.0),
-        |class| enter(class, -1.0),
-    ];
-    for change in changes {
-        let class = with_upload();
-        let target = Fixture::new(Site::new(1));
-        class.grades(true, &[]).unwrap();
-
-        class.moodle.site().now += 60;
-        change(&class);
-        assert!(send_term(&class, &target).contains("since the last `sync`"));
-        assert!(target.moodle.site().writes.is_empty());
-
-        class.sync();
-        assert!(!send_term(&class, &target).contains("since the last `sync`"));
-    }
-}
-
-#[test]
-fn total_waits_for_a_sync_after_an_extension_or_an_override() {
+fn total_waits_for_a_new_grade_after_an_extension_or_an_override() {
     let mut site = Site::new(3);
     site.now = DUE + 60;
     for user in 11..=13 {
@@ -208,6 +163,7 @@ fn total_waits_for_a_sync_after_an_extension_or_an_override() {
     let mut site = class.moodle.site();
     site.users.get_mut(&11).unwrap().extension = DUE + 120;
     site.users.get_mut(&12).unwrap().overridden_due = DUE + 120;
+    site.now = DUE + 200;
     drop(site);
     send_term(&class, &target);
     assert_eq!(target.gradebook(), [None, None, Some(18.0)]);
@@ -223,9 +179,14 @@ fn absentee_who_has_uploaded_since_gets_no_total_of_zero() {
     let target = Fixture::new(Site::new(2));
     class.grades(true, &[]).unwrap();
 
-    upload(&mut class.moodle.site(), 11, 1, 0b0011);
+    class.resubmit(11, 1, 0b0011);
     send_term(&class, &target);
     assert_eq!(target.gradebook(), [None, Some(0.0)]);
+    let grades = std::fs::read_to_string(class.path("term/grades.csv")).unwrap();
+    assert!(
+        grades.contains("pending") && !grades.contains("10.00"),
+        "{grades}"
+    );
 
     class.grades(true, &[]).unwrap();
     send_term(&class, &target);
@@ -241,8 +202,7 @@ fn resubmission_does_not_undo_a_penalty_in_moodle() {
     fixture.grades(true, &[]).unwrap();
     assert_eq!(fixture.gradebook(), [Some(6.0)]);
 
-    fixture.moodle.site().now += 60;
-    upload(&mut fixture.moodle.site(), 11, 2, 0b0111);
+    fixture.resubmit(11, 2, 0b0111);
     let printed = fixture.grades(true, &[]).unwrap();
     assert!(printed.contains("Moodle keeps 6.00"), "{printed}");
     assert!(printed.contains("`attempt = 2`"), "{printed}");
@@ -252,11 +212,14 @@ fn resubmission_does_not_undo_a_penalty_in_moodle() {
     fixture.grades(true, &[]).unwrap();
     assert_eq!(fixture.gradebook(), [Some(11.0)]);
 
-    // The adjustment now names its attempt, so it ends with that attempt, but not unnoticed.
-    fixture.moodle.site().now += 60;
-    upload(&mut fixture.moodle.site(), 11, 3, 0b0111);
-    let printed = fixture.grades(false, &[]).unwrap();
+    // The adjustment now names its attempt, and the next upload waits again.
+    fixture.resubmit(11, 3, 0b0111);
+    let printed = fixture.grades(true, &[]).unwrap();
     assert!(printed.contains("is for attempt 2 alone"), "{printed}");
+    assert_eq!(
+        [fixture.gradebook(), fixture.totals()],
+        [[Some(11.0)], [None]]
+    );
 }
 
 #[test]
@@ -266,8 +229,7 @@ fn waiting_adjustment_is_named_before_the_dispute_that_it_would_settle() {
     fixture.sync();
     fixture.adjust("adjustment = [{ student = 'user-11', mark = 14, reason = 'Example' }]");
 
-    fixture.moodle.site().now += 60;
-    upload(&mut fixture.moodle.site(), 11, 2, 0b0011);
+    fixture.resubmit(11, 2, 0b0011);
     let printed = fixture.grades(false, &[]).unwrap();
     assert!(printed.contains("`attempt = 2`"), "{printed}");
 }
@@ -288,7 +250,7 @@ fn upload_with_two_versions_is_explained_to_the_student_and_in_the_log() {
     let printed = fixture.grades(false, &[]).unwrap();
     assert!(printed.contains("`attempt = 2` for `b/ex`"), "{printed}");
 
-    upload(&mut fixture.moodle.site(), 11, 3, 0b0011);
+    fixture.resubmit(11, 3, 0b0011);
     fixture.sync();
     assert!(!fixture.report(11, 0).contains("several versions"));
     assert_eq!(fixture.column("attention"), [""]);

@@ -75,26 +75,29 @@ fn unsafe_settings_are_refused_with_the_reason() {
 }
 
 #[test]
-fn teachers_entries_stay_and_hold_back_the_total() {
+fn teachers_entries_stay() {
     let mut site = with_upload();
     site.enter(11, teachers_entry());
     site.enter(12, teachers_entry());
     let fixture = Fixture::new(site);
 
     fixture.grades(true, &[Withheld::Overwrite]).unwrap();
-    upload(&mut fixture.moodle.site(), 11, 2, 0b0111);
+    fixture.resubmit(11, 2, 0b0111);
     fixture.sync();
     assert!(fixture.report(11, 0).contains("work 2."));
     assert_entries_are_intact(&fixture.moodle.site());
-    assert_eq!(fixture.column("attention"), ["conflict", "conflict absent"]);
-    assert_eq!(fixture.totals(), [None, None]);
+    assert_eq!(
+        fixture.column("attention"),
+        ["conflict teacher", "teacher absent"]
+    );
+    assert_eq!(fixture.totals(), [None, Some(14.0)]);
 
     // A teacher's grade does not become ours by agreeing with the mark.
     let adjust =
         |mark| format!("adjustment = [{{ student = 'user-11', mark = {mark}, reason = 'A' }}]");
     fixture.adjust(&adjust(14));
     fixture.grades(true, &[]).unwrap();
-    assert_eq!(fixture.totals(), [Some(14.0), None]);
+    assert_eq!(fixture.totals(), [Some(14.0); 2]);
     fixture.adjust(&adjust(16));
     fixture.grades(true, &[]).unwrap();
     assert_eq!(
@@ -118,6 +121,12 @@ fn teachers_file_that_moodle_would_drop_gets_no_report_beside_it() {
 
     fixture.sync();
     assert!(fixture.has_logged("Maximum submission size"));
+    assert!(fixture.grades(true, &[]).is_err());
+    assert_eq!(
+        fixture.gradebook()[0],
+        None,
+        "the grade waits for its report"
+    );
     assert_entries_are_intact(&fixture.moodle.site());
 }
 
@@ -186,12 +195,9 @@ fn override_in_the_gradebook_is_a_fact_and_uses_no_attempt() {
         fixture
             .grades(true, &[])
             .unwrap()
-            .contains("overridden grade 14.00")
+            .contains("14.00 of 20, is the mark")
     );
     assert!(fixture.moodle.site().writes.is_empty());
-    assert_eq!(fixture.totals()[0], None);
-
-    fixture.adjust("adjustment = [{ student = 'user-11', mark = 14, reason = 'Appeal' }]");
     assert_eq!(fixture.totals()[0], Some(14.0));
 }
 

@@ -35,7 +35,7 @@ fn interim_report_has_nothing_private_and_final_report_has_all() {
     );
     assert_eq!(fixture.column("mark"), ["5.00", ""]);
 
-    // Neither an adjustment nor a sent grade shows while the student can still upload.
+    // An adjustment shows only with the grade.
     fixture.adjust("adjustment = [{ student = 'user-11', points = 2, reason = 'Appeal' }]");
     assert!(
         fixture
@@ -44,26 +44,10 @@ fn interim_report_has_nothing_private_and_final_report_has_all() {
             .contains("user-11 (Example 11): 7.00")
     );
     assert_eq!(fixture.gradebook(), [None, None]);
-    assert!(
-        fixture
-            .grades(true, &[])
-            .unwrap()
-            .contains("keep their interim report (1)")
-    );
-    assert_eq!(fixture.gradebook(), [Some(7.0), None]);
     assert_eq!(fixture.report(11, 0), interim);
 
-    // An extension keeps the work open after the cut-off date.
-    let mut site = fixture.moodle.site();
-    site.cutoff = DUE;
-    site.now = DUE + DAY;
-    site.users.get_mut(&11).unwrap().extension = DUE + 2 * DAY;
-    drop(site);
-    fixture.sync();
-    assert!(fixture.report(11, 0).contains("interim report"));
-
-    fixture.moodle.site().now += 2 * DAY;
-    fixture.sync();
+    fixture.grades(true, &[]).unwrap();
+    assert_eq!(fixture.gradebook(), [Some(7.0), None]);
     let last = fixture.report(11, 0);
     assert!(last.contains("spec/c") && last.contains(PRIVATE_INPUT) && last.contains("Appeal"));
     assert_eq!(
@@ -221,7 +205,7 @@ fn group_is_graded_as_a_whole_and_uses_one_attempt() {
     fixture.moodle.site().reopen_method = "manual";
     fixture.grades(true, &[]).unwrap();
     assert_eq!(fixture.moodle.site().grades[&(14, 0)].comment, "Own");
-    upload(&mut fixture.moodle.site(), 12, 3, 0b1111);
+    fixture.resubmit(12, 3, 0b1111);
     fixture.grades(true, &[]).unwrap();
     assert_eq!(
         fixture.gradebook(),
@@ -320,7 +304,7 @@ fn attempt_that_was_reopened_between_polls_is_fetched() {
     assert!(fixture.report(11, 0).contains("work 1."));
 
     // The teacher's grade of the first attempt is passed over only on request, and stays.
-    upload(&mut fixture.moodle.site(), 11, 2, 0b1111);
+    fixture.resubmit(11, 2, 0b1111);
     assert!(
         fixture
             .grades(true, &[])

@@ -148,15 +148,16 @@ fn only_the_final_report_has_private_results() {
     }
     assert_eq!(other, interim);
 
-    // Neither hand marks nor grades change the report while students can still upload.
+    // Neither hand marks nor grades reach a student before the due date.
     edit_class(&example, "hand-marks.csv", ",,\n", ",17,Tidy work\n");
+    sync(&example, &moodle, &["--grades", "--apply"]);
+    assert_eq!(read_report(&moodle, 11), interim);
+
+    moodle.site().now = 33_000_000_000;
     sync(&example, &moodle, &["--grades", "--apply"]);
     let grades = [11, 12].map(|user| moodle.site().users[&user].gradebook.unwrap());
     assert!(grades[0] < grades[1]);
-    assert_eq!(read_report(&moodle, 11), interim);
 
-    moodle.site().cutoff = 1;
-    sync(&example, &moodle, &[]);
     let last = read_report(&moodle, 11);
     for private in ["counts_seven", LEAK, "Tidy work"] {
         assert_contains(&last, private);

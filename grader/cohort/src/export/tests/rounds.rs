@@ -75,7 +75,7 @@ fn grade_of_a_teacher_is_listed_until_the_mark_agrees() {
         ("5.00", 1, 50.0, "listed"),
         ("5.00", 1, 60.0, "listed"),
         ("5.00", 1, 5.0, ""),
-        ("5.00", 1, 8.0, "8.00"),
+        ("5.00", 1, 8.0, "listed"),
     ]);
     assert_rounds(&[("0.00", 1, 50.0, "listed")]);
 }
@@ -115,18 +115,6 @@ fn exported_grade_that_a_teacher_cleared_is_listed_until_it_is_sent_anyway() {
         "60.00"
     );
     assert_eq!(export(&dir, &cleared, 60.0, &[]), "60.00");
-}
-
-#[test]
-fn own_grade_that_a_teacher_cleared_is_warned_of() {
-    let dir = tempfile::tempdir().unwrap();
-    export(&dir, &worksheet("50.00", 1), 40.0, &[]);
-
-    let students = students(&moodle(&["Ada_1"]), None);
-    let mut cleared = Worksheet::parse(worksheet("", 2).as_bytes()).unwrap();
-    cleared.recall(dir.path(), FILE).unwrap();
-    let filled = cleared.fill(&rows(&students, &[50.0]), &[]).unwrap();
-    assert!(filled.warnings.concat().contains("50.00 was cleared"));
 }
 
 #[test]

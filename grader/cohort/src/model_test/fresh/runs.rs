@@ -37,7 +37,7 @@ pub struct Directory {
 }
 
 impl Plan {
-    fn course(self) -> Arc<Course> {
+    pub fn course(self) -> Arc<Course> {
         static COURSES: Mutex<BTreeMap<Plan, Arc<Course>>> = Mutex::new(BTreeMap::new());
         let mut courses = COURSES.lock().unwrap();
         let read = || Arc::new(fixture::course(&["alpha", "beta"], &self.rubric_files()));

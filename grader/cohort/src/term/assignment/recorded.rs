@@ -54,6 +54,16 @@ enum NotFinal {
     Disputed { fact: String, page: PathBuf },
     #[error("Moodle shows something that the mark may not reflect; see `{page}`")]
     HeldBack { page: PathBuf },
+    #[error(
+        "the mark has not been sent as a grade; run `{sync}`",
+        sync = advise!("sync {} --grades --apply", dir.display())
+    )]
+    Unsent { dir: PathBuf },
+    #[error(
+        "Moodle's gradebook excludes or drops this grade; excuse the student in \
+         `{dir}/{ADJUSTMENTS}`, or undo that in Moodle"
+    )]
+    Excluded { dir: PathBuf },
     #[error("the status is `{status}`; see `{page}`")]
     OtherStatus { status: Status, page: PathBuf },
     #[error(transparent)]
@@ -91,7 +101,13 @@ impl Graded {
 
         let student = &self.class.state.students[place];
         entry.due = self.due_of(student);
-        let remark = match self.recorded_work(student) {
+
+        let drops_marks = rules
+            .term
+            .groups()
+            .iter()
+            .any(|it| it.name == entry.category && it.drop_lowest > 0);
+        let remark = match self.recorded_work(student, drops_marks) {
             Ok(Work::Missing) => Some(self.note(Concern::Absent, "no upload, which counts as 0")),
             // The mark counts, but repeat any warning that the class has about the mark.
             Ok(work) => {
@@ -139,8 +155,9 @@ impl Graded {
     }
 
     /// Returns the work of `student` as the class recorded it: excused, missing or marked. Fails
-    /// with the reason if the mark is not final.
-    fn recorded_work(&self, student: &Student) -> Result<Work, NotFinal> {
+    /// with the reason if the mark is not final. `drops_marks` says whether the term drops the
+    /// lowest marks of this assignment's category.
+    fn recorded_work(&self, student: &Student, drops_marks: bool) -> Result<Work, NotFinal> {
         let state = &self.class.state;
         let dir = self.class.dir.clone();
 
@@ -179,6 +196,12 @@ impl Graded {
             return Err(NotFinal::HeldBack { page });
         }
 
+        // Moodle shows its own dropping of the lowest grades like an exclusion. If the term drops
+        // marks too, that is expected, and the student is only listed.
+        if student.is_excluded && !drops_marks {
+            return Err(NotFinal::Excluded { dir });
+        }
+
         // Absence counts as 0, so it is not final while an upload may be this student's, or while
         // the LMS reports a submission that was not found.
         if status == Status::Absent {
@@ -202,6 +225,7 @@ impl Graded {
         }
 
         match final_mark(status, outcome.marks.overall, outcome.marks.at_most) {
+            Some(_) if self.unsent.contains(&student.id) => Err(NotFinal::Unsent { dir }),
             Some(mark) => Ok(self.marked_work(student, outcome, mark)?),
             None if status == Status::Awaiting => Err(NotFinal::AwaitingHandMarks { dir }),
             None => Err(NotFinal::OtherStatus { status, page }),

@@ -1,0 +1,95 @@
+//! Holds back the grades of a class until the work is due.
+//!
+//! A grade comes with the final report, whose private results would help with the next upload.
+
+use std::collections::BTreeMap;
+
+use jiff::Timestamp;
+use jiff::tz::TimeZone;
+
+use super::Sender;
+use crate::SyncError;
+use moulinette_model::dates;
+
+/// The facts on which the release of final reports depends. Students are given by Moodle's ID of
+/// the user, and times are in seconds since 1970.
+pub(crate) struct Release {
+    /// The name of the work that each student's mark is for.
+    pub(crate) work: BTreeMap<u64, String>,
+    /// The same for the grades that were sent earlier.
+    pub(crate) earlier_work: BTreeMap<u64, String>,
+    /// The last due date of the course's exercises, or 0.
+    pub(crate) course_due: i64,
+    pub(crate) zone: TimeZone,
+    /// The due dates that were read so far, or the reasons why they cannot be read.
+    pub(crate) due_dates: BTreeMap<u64, Result<i64, String>>,
+}
+
+impl Sender<'_> {
+    /// Returns whether `user` may have the final report on the present work already.
+    pub(super) fn is_released(&self, user: u64) -> bool {
+        let release = self.release.as_ref();
+        release.is_none_or(|it| it.earlier_work.get(&user) == it.work.get(&user))
+    }
+
+    /// Returns the reason why the `members` of one owner must not get their grades yet, if any.
+    pub(super) fn find_reason_to_wait(
+        &mut self,
+        members: &[u64],
+    ) -> Result<Option<String>, SyncError> {
+        for &user in members {
+            match self.read_running_due_date(user)? {
+                Ok(None) => {}
+                Ok(Some(date)) => return Ok(Some(format!("the work is not due until {date}"))),
+                Err(reason) => return Ok(Some(reason)),
+            }
+        }
+        Ok(None)
+    }
+
+    /// Names the students who can still upload on time, and could be shown a final report.
+    pub(super) fn name_running_extensions(&mut self) -> Result<(), SyncError> {
+        let Some(release) = &self.release else {
+            return Ok(());
+        };
+
+        // Each date takes a request, so a class without a new grade is passed over.
+        let general_due = release.course_due.max(self.moodle.settings.duedate);
+        if release.due_dates.is_empty() || general_due >= self.moodle.client.time() {
+            return Ok(());
+        }
+
+        for &user in self.participants.keys() {
+            if let Ok(Some(date)) = self.read_running_due_date(user)? {
+                self.tell(
+                    user,
+                    &format!("has an extension until {date}; others can share their final reports"),
+                );
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns the due date of `user` as text, unless that date has passed. The inner error is the
+    /// reason why the date cannot be read.
+    fn read_running_due_date(
+        &mut self,
+        user: u64,
+    ) -> Result<Result<Option<String>, String>, SyncError> {
+        let Some(release) = &mut self.release else {
+            return Ok(Ok(None));
+        };
+        let in_moodle = match release.due_dates.get(&user) {
+            Some(known) => known.clone(),
+            None => self.moodle.read_due_date(user)?,
+        };
+        release.due_dates.insert(user, in_moodle.clone());
+
+        let other_due = release.course_due.max(self.snapshot.extension(user));
+        Ok(in_moodle.map(|due| {
+            let due = due.max(other_due);
+            let time = Timestamp::from_second(due).unwrap_or(Timestamp::MAX);
+            (due >= self.moodle.client.time()).then(|| dates::show(time, &release.zone))
+        }))
+    }
+}
