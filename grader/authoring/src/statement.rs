@@ -10,13 +10,15 @@
 //!   the table of points.
 //! - `{{completion}}`: the declarations that the course text lacks, with their explanation.
 //!
-//! A statement without a placeholder for requirements gets them all at its end.
+//! A statement without a placeholder for requirements gets them all at its end. Each requirement
+//! is followed by the limits of its budgets. A limit or a cap that no placeholder shows is added at
+//! the end.
 
 use std::collections::BTreeSet;
 
 use moulinette_course::catalog::Package;
 use moulinette_course::{Course, crates};
-use moulinette_model::exercise::Requirement;
+use moulinette_model::exercise::{Budget, Requirement};
 use moulinette_model::ids::{CheckId, CheckKind, ExerciseId};
 use moulinette_model::language::unwrap_lines;
 use moulinette_model::locale::{self, Language, tr};
@@ -49,7 +51,9 @@ pub fn render(course: &Course, package: &Package, language: Language) -> String 
         if course.handout().is_none() {
             lines.extend(unplaced_requirements(&source, package));
 
-            let mut notes = Vec::from_iter(crates_note(course, package));
+            let mut notes = Vec::from_iter(unplaced_budgets(&lines, package));
+            notes.extend(unplaced_cap(&source, package));
+            notes.extend(crates_note(course, package));
             notes.extend(test_notes(package));
             notes.extend(lints_note(package));
             for note in notes {
@@ -108,6 +112,41 @@ fn unplaced_requirements(source: &str, package: &Package) -> Vec<String> {
         lines.push(list_item(requirement, package));
     }
     lines
+}
+
+/// Returns the list of the budgets that are not in `lines`, because the statement words their
+/// requirement by hand.
+fn unplaced_budgets(lines: &[String], package: &Package) -> Option<String> {
+    let budgets = package.exercise.budgets.iter();
+    let mut items = Vec::from_iter(budgets.filter_map(|budget| budget_item(budget, package)));
+    items.retain(|item| !lines.iter().any(|line| line.contains(item)));
+    (!items.is_empty()).then(|| items.join("\n"))
+}
+
+/// Returns a sentence on the cap, if there is a cap and the statement `source` has no table of
+/// points.
+fn unplaced_cap(source: &str, package: &Package) -> Option<String> {
+    let critical = package.rubric.critical();
+    let has_table = source
+        .lines()
+        .any(|line| matches!(Line::parse(line, &[]), Line::Points(_)));
+    if has_table || critical.checks.is_empty() {
+        return None;
+    }
+    Some(tr!("statement-cap", cap = critical.cap))
+}
+
+/// Returns the limit of `budget` as an item of a Markdown list, or `None` if the budget is left out.
+fn budget_item(budget: &Budget, package: &Package) -> Option<String> {
+    let id = budget.check_id();
+    let mut text = budget.describe(package.rubric.limit(&id)?);
+    if package.rubric.voided().contains_key(&id) {
+        text += &format!(" *({})*", tr!("statement-uncounted"));
+    }
+    Some(format!(
+        "- {}",
+        tr!("labelled", label = format!("`{id}`"), text = text)
+    ))
 }
 
 /// Returns the sentence that lists the allowed crates and their versions, if any crate is allowed.
@@ -231,6 +270,14 @@ fn list_item(requirement: &Requirement, package: &Package) -> String {
     item += &format!(" {}", requirement.paragraph(language));
     if !requirement.concepts.is_empty() {
         item += &format!(" *({})*", requirement.concepts.join(", "));
+    }
+
+    for budget in &package.exercise.budgets {
+        if budget.requirement == *id
+            && let Some(limit) = budget_item(budget, package)
+        {
+            item += &format!("\n  {limit}");
+        }
     }
     item
 }

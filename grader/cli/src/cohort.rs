@@ -20,7 +20,6 @@ use moulinette_model::advise;
 use moulinette_model::ids::ExerciseId;
 
 mod display;
-mod drafts;
 mod engine;
 
 pub(super) use engine::HostArgs;
@@ -123,11 +122,6 @@ pub(super) fn run(args: &CohortArgs, common: &Common) -> Result<Exit, CliError> 
         .engine
         .grade(&update.class, &uploads, &mut grader, &catalog, common);
     stop_if_interrupted(common)?;
-
-    if grading_result.is_ok() {
-        drafts::run(&update.class, &course, &catalog, &args.engine, common);
-        stop_if_interrupted(common)?;
-    }
 
     // Write the marks that exist even if grading failed, and only then report either error.
     let writing_result = update::finish(&mut update, &catalog, "cohort", &exports, common);

@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 
-use super::report::{for_stdout, read_scorecard};
+use super::report::{AudienceArg, for_stdout, read_scorecard};
 use super::{CliError, Common, Exit, SandboxArg, class_course, output, selection, session};
 use moulinette_course::Course;
 use moulinette_course::catalog::{Catalog, Package};
@@ -19,7 +19,7 @@ use moulinette_model::run_results::RunResults;
 use moulinette_model::verdict::Verdict;
 use moulinette_report::replay::{Before, rejected, render};
 use moulinette_report::{Options, find_checks};
-use moulinette_score::scorecard::{CheckScore, ExerciseScore, Scorecard};
+use moulinette_score::scorecard::{Audience, CheckScore, ExerciseScore, Scorecard};
 use moulinette_submission::load::LoadOutcome;
 
 mod sources;
@@ -42,6 +42,10 @@ pub struct ReplayArgs {
     /// Write the counterexample into the crate's `tests/`, as a test for `cargo test`
     #[arg(long)]
     write_test: bool,
+    /// Reader of the result; only instructors see why a secret check fails [default: the reader of
+    /// the scorecard]
+    #[arg(long, value_name = "WHO")]
+    audience: Option<AudienceArg>,
     /// How to isolate the submission and the reference
     #[arg(long, value_name = "MODE", default_value = "auto")]
     sandbox: SandboxArg,
@@ -120,7 +124,7 @@ pub(super) fn run(args: &ReplayArgs, common: &Common) -> Result<Exit, CliError> 
     };
 
     let options = for_stdout(Options::default());
-    let replay = match replay_or_reason {
+    let mut replay = match replay_or_reason {
         Ok(replay) => replay,
         Err(RunResults::Unfinished { reason }) => return Err(CliError::Failed(reason.text)),
         // The sources were refused or did not compile.
@@ -129,6 +133,12 @@ pub(super) fn run(args: &ReplayArgs, common: &Common) -> Result<Exit, CliError> 
             return Ok(Exit::Below);
         }
     };
+
+    let audience = args.audience.map_or(card.audience, Audience::from);
+    if check.is_secret && audience == Audience::Student {
+        replay.outcome.record = replay.outcome.record.to_secret();
+        replay.outcome.calls.clear();
+    }
     let report = render(&exercise.id, &check, before, &replay.outcome, &options);
     output::print(&report)?;
 

@@ -26,7 +26,8 @@ pub struct OutputArgs {
     /// Also write a report to a file, as in `junit=report.xml`; can be repeated
     #[arg(long = "report", value_name = "FORMAT=FILE", value_parser = parse_report)]
     reports: Vec<(Format, PathBuf)>,
-    /// Reader of the reports; students do not see the points of hidden checks
+    /// Reader of the reports; only instructors see the points of hidden checks, and why a secret
+    /// check fails
     #[arg(long, value_name = "WHO", default_value = "student")]
     audience: AudienceArg,
     /// Points that full marks are worth in the `gradescope` and `classroom50` formats [default: the
@@ -36,9 +37,18 @@ pub struct OutputArgs {
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
-enum AudienceArg {
+pub(super) enum AudienceArg {
     Student,
     Instructor,
+}
+
+impl From<AudienceArg> for Audience {
+    fn from(argument: AudienceArg) -> Self {
+        match argument {
+            AudienceArg::Student => Self::Student,
+            AudienceArg::Instructor => Self::Instructor,
+        }
+    }
 }
 
 /// The arguments of `moulinette report`.
@@ -132,10 +142,7 @@ impl OutputArgs {
     }
 
     pub(super) fn audience(&self) -> Audience {
-        match self.audience {
-            AudienceArg::Student => Audience::Student,
-            AudienceArg::Instructor => Audience::Instructor,
-        }
+        self.audience.into()
     }
 
     /// Returns the reports that the options ask for, to be written later. Checks now that all their
@@ -231,11 +238,14 @@ impl Reports {
     /// Redacts `card` and writes every report, even if an earlier one fails. Returns the first
     /// error.
     pub(super) fn write(self, card: Scorecard) -> Result<(), CliError> {
-        let official = card.clone().for_platform(self.audience);
+        let official = card.clone().for_platform(self.audience).without_secrets();
         let shown = card.for_audience(self.audience);
+        let posted = shown.clone().without_secrets();
         let card_for = |format| match format {
             // Gradescope records the real mark, and withholds it by itself.
             Format::Gradescope => &official,
+            // Like Gradescope, these platforms show the report to the student, whoever asked for it.
+            Format::Classroom50 | Format::Github => &posted,
             _ => &shown,
         };
 

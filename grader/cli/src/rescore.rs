@@ -1,10 +1,11 @@
-//! The commands `rescore` and `diff`, which recompute and compare marks without grading.
+//! The commands `rescore` and `diff`, which recompute and compare marks.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
 
+use super::cohort::HostArgs;
 use super::export::ExportArgs;
 use super::report::read_scorecard;
 use super::update::{self, UpdateArgs};
@@ -24,6 +25,8 @@ pub(super) struct RescoreArgs {
     update: UpdateArgs,
     #[command(flatten)]
     exports: ExportArgs,
+    #[command(flatten)]
+    host: HostArgs,
 }
 
 /// Runs the command `rescore`: scores the stored results of a class again. Records the new marks
@@ -53,9 +56,24 @@ pub(super) fn run(args: &RescoreArgs, common: &Common) -> Result<Exit, CliError>
     // Take over newer groups and extensions from `--moodle-worksheet`, if that option is given.
     update::follow_worksheet(&mut pending, &args.exports, &catalog)?;
 
+    // A budget's limit and a weight of 0 can change verdicts, unlike the rest of a rubric.
+    let recorded = &pending.class.state.settings;
+    let settings = recorded.clone().with_verdict_rules(&catalog);
+    let may_change_verdicts = settings != *recorded;
+    if may_change_verdicts {
+        pending.set_settings(settings)?;
+    }
+
     // Bring the current rubrics, adjustments and hand marks into the class, and apply options such
     // as `--remove`.
     options.prepare(&mut pending, &course, &catalog, common)?;
+
+    // Even a preview stores the new results, beside the old ones, so that `--apply` gives the marks
+    // that the preview has shown.
+    if may_change_verdicts {
+        args.host
+            .grade_again(&pending.class, course, &catalog, common)?;
+    }
 
     let ungraded_count = if args.apply {
         update::finish(&mut pending, &catalog, "rescore", &exports, common)?
@@ -63,7 +81,14 @@ pub(super) fn run(args: &RescoreArgs, common: &Common) -> Result<Exit, CliError>
         pending.review_export(exports.review(), &catalog.rules);
         let (text, ungraded_count) = pending.preview(&catalog)?;
         output::print(&sanitize(&text))?;
-        output::print("Nothing was written. Add `--apply` to use these marks.")?;
+        let unwritten = if may_change_verdicts {
+            "No mark"
+        } else {
+            "Nothing"
+        };
+        output::print(&format!(
+            "{unwritten} was written. Add `--apply` to use these marks."
+        ))?;
         ungraded_count
     };
 

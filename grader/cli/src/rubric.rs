@@ -6,11 +6,13 @@ use clap::Subcommand;
 
 use super::{CliError, Common, Exit, output, selection, session};
 use crate::schema::{self, Kind};
-use moulinette_course::catalog::Catalog;
+use moulinette_course::catalog::{Catalog, Package};
+use moulinette_course::config;
 use moulinette_model::advise;
 use moulinette_model::exact::Exact;
-use moulinette_model::ids::ExerciseId;
-use moulinette_model::rubric::{Criterion, Rubric, Rule, Visibility};
+use moulinette_model::ids::{CheckId, ExerciseId};
+use moulinette_model::locale::{self, Language};
+use moulinette_model::rubric::{Criterion, Rule, Visibility};
 use moulinette_model::rules::CourseRules;
 use moulinette_report as report;
 use moulinette_score as score;
@@ -61,7 +63,7 @@ fn show(named: &[ExerciseId], common: &Common) -> Result<String, CliError> {
     for (id, package) in &packages {
         let name = report::id_and_title(id, package.exercise.title.base());
         let weight = rules.weight(id).number();
-        let rubric = describe(&package.rubric);
+        let rubric = describe(package);
         tables.push(format!("{name} (weight {weight})\n{rubric}"));
     }
     Ok(format!(
@@ -106,7 +108,14 @@ fn export(dir: &Path, exercises: &[ExerciseId], common: &Common) -> Result<Strin
             let source = course
                 .text(&format!("rubrics/{name}.toml"))
                 .unwrap_or_default();
-            let body = source.trim_start_matches(&hint);
+            let mut body = source.trim_start_matches(&hint).to_owned();
+            if let Some(package) = catalog
+                .packages
+                .values()
+                .find(|it| it.exercise.id.as_str() == name)
+            {
+                body = config::explain_limits(&body, &package.exercise.budgets);
+            }
             fs_err::write(path, format!("{hint}{body}")).map_err(CliError::failed)?;
             written += 1;
         }
@@ -124,7 +133,8 @@ fn export(dir: &Path, exercises: &[ExerciseId], common: &Common) -> Result<Strin
 ///
 /// The cap is the most points that an exercise earns if a critical check fails. A voided check is a
 /// check that the instructor has taken out of the marks.
-fn describe(rubric: &Rubric) -> String {
+fn describe(package: &Package) -> String {
+    let rubric = &package.rubric;
     let critical = rubric.critical();
     let mut text = String::new();
     for criterion in rubric.criteria() {
@@ -140,6 +150,7 @@ fn describe(rubric: &Rubric) -> String {
             let is_critical = critical.checks.contains(id);
             let tag = if is_critical { " (critical)" } else { "" };
             text += &format!("{:14.2}  {id}{tag}\n", share.number());
+            text.extend(describe_limit(package, id));
         }
 
         for deduction in &criterion.deductions {
@@ -154,7 +165,8 @@ fn describe(rubric: &Rubric) -> String {
         text += &format!("  Cap if a critical check fails: {}\n", critical.cap);
     }
     for (id, reason) in rubric.voided() {
-        text += &format!("  Voided: {id}: {}\n", reason.base());
+        text += &format!("  Does not count: {id}: {}\n", reason.base());
+        text.extend(describe_limit(package, id));
     }
 
     let penalties = rubric.penalties();
@@ -172,6 +184,16 @@ fn describe(rubric: &Rubric) -> String {
         text += "  Only functions need documentation\n";
     }
     text
+}
+
+/// Returns an indented line with the limit of the check `id`, if that check is a budget.
+fn describe_limit(package: &Package, id: &CheckId) -> Option<String> {
+    let mut budgets = package.exercise.budgets.iter();
+    let budget = budgets.find(|budget| budget.check_id() == *id)?;
+    let limit = package.rubric.limit(id)?;
+
+    let words = locale::with(Language::English, || budget.describe(limit));
+    Some(format!("{:18}{words}\n", ""))
 }
 
 /// Returns the labels that `rubric show` prints after the title of a criterion: its ID, and each

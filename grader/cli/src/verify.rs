@@ -201,9 +201,6 @@ fn print_notes(course: &Course, package: &Package) -> Result<(), CliError> {
     if let Some(unlisted) = package.suite.describe_unlisted(course, id) {
         output::print(&format!("  note: {unlisted}"))?;
     }
-    if let Some(drafts) = describe_drafts(course, id) {
-        output::print(&format!("  note: {drafts}"))?;
-    }
 
     // If the grader chose the files to publish by observing the tests, show its choice.
     if package.suite.needs_observation() {
@@ -212,18 +209,6 @@ fn print_notes(course: &Course, package: &Package) -> Result<(), CliError> {
         }
     }
     Ok(())
-}
-
-/// Returns a note that names the drafts of an exercise, or `None` if it has no drafts. The author
-/// may have meant them to earn points.
-fn describe_drafts(course: &Course, id: &ExerciseId) -> Option<String> {
-    let drafts = match course.draft_names(id)? {
-        [] => "a draft in checks.rs has a syntax error".to_owned(),
-        names => format!("drafts without a requirement: {}", names.join(", ")),
-    };
-    Some(format!(
-        "{drafts}; drafts have no points, and only `cohort` runs them"
-    ))
 }
 
 /// Verifies the tests of `package` that the assignment `name` counts, and prints the result.

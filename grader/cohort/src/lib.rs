@@ -37,7 +37,6 @@ mod changes;
 mod class;
 mod course_link;
 mod download;
-mod drafts;
 mod enrolment;
 mod entry;
 mod exercises;

@@ -71,8 +71,6 @@ pub(super) fn publish<'a>(
     // grade in the LMS.
     add_conflicts_with_lms(class, export, &mut rows)?;
 
-    class_page.drafts = super::drafts::list(class, catalog, &rows);
-
     // Collect the remarks that concern the whole class. `review_selection` looks at which exercises
     // were submitted at all, to notice that the instructor has forgotten `--assignment`.
     let mut all_notes = notes.to_vec();

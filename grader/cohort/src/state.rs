@@ -20,6 +20,7 @@ use moulinette_engine::grade::Grader;
 
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::language::Language;
+use moulinette_model::verdict_rules::VerdictRules;
 use moulinette_report::diff::Marks;
 
 /// One state of a class, as stored in `class.json`. Together with the stored results, the state
@@ -136,14 +137,16 @@ pub struct Outcome {
     pub concerns: BTreeSet<Concern>,
 }
 
-/// Everything that verdicts depend on, apart from the upload. Rubrics change no verdict, and are
-/// not part of these settings.
+/// Everything that verdicts depend on, apart from the upload.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Settings {
     /// The seed of generated scripts.
     pub seed: u64,
     /// The graded exercises, each with the digest of its checks and reference.
     pub exercises: BTreeMap<ExerciseId, String>,
+    /// The limits of budgets and the checks of weight 0, for each exercise that has any.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub(crate) verdict_rules: BTreeMap<ExerciseId, VerdictRules>,
     /// The digest of the grading engine and the key of the kit, joined by `-`.
     pub grader: String,
     /// The version of the compiler.
@@ -209,10 +212,29 @@ impl Settings {
         Self {
             seed: grader.options.seed,
             exercises,
+            verdict_rules: BTreeMap::new(),
             grader: format!("{:.16}-{}", grader.env.engine_digest, grader.env.kit.key()),
             toolchain: toolchain.unwrap_or_default().to_owned(),
             expansion: checks::EXPANSION_VERSION,
         }
+        .with_verdict_rules(catalog)
+    }
+
+    /// Returns these settings with the limits and the checks of weight 0 that `catalog` has.
+    #[must_use]
+    pub fn with_verdict_rules(mut self, catalog: &Catalog) -> Self {
+        for (id, package) in &catalog.packages {
+            let rules = package.rubric.verdict_rules();
+            self.verdict_rules.insert(id.clone(), rules.clone());
+        }
+        self.verdict_rules
+            .retain(|_, rules| *rules != VerdictRules::default());
+        self
+    }
+
+    /// Returns the limits and the checks of weight 0 of one exercise.
+    pub(crate) fn verdict_rules_of(&self, id: &ExerciseId) -> VerdictRules {
+        self.verdict_rules.get(id).cloned().unwrap_or_default()
     }
 
     /// Returns the name of the first setting that differs from `other`, for a message, or `None` if
@@ -237,6 +259,9 @@ impl Settings {
         }
         if self.grader != other.grader {
             return Some("the version of moulinette".to_owned());
+        }
+        if self.verdict_rules != other.verdict_rules {
+            return Some("a budget's limit or a weight of 0".to_owned());
         }
         None
     }

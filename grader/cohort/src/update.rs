@@ -22,6 +22,7 @@ mod restore;
 mod suggestions;
 mod synced;
 mod teachers_grades;
+mod verdict_rules;
 
 pub(super) use error::UpdateError;
 pub use synced::News;
@@ -125,6 +126,8 @@ impl Update {
 
     /// Sets the settings with which uploads are graded. Fails if the seed differs from the seed of
     /// the existing class.
+    ///
+    /// If only limits or weights have changed, the results that they cannot affect stay valid.
     pub fn set_settings(&mut self, settings: Settings) -> Result<(), CohortError> {
         let saved_seed = self.saved.as_ref().map(|saved| saved.settings.seed);
         if saved_seed.is_some_and(|seed| seed != settings.seed) {
@@ -132,10 +135,11 @@ impl Update {
             return Err(UpdateError::OtherSeed { dir }.into());
         }
 
+        let earlier = self.class.clone();
         let state = &mut self.class.state;
         state.settings = settings;
         state.graded_with = None;
-        Ok(())
+        Ok(verdict_rules::keep_results(&earlier, &self.class)?)
     }
 
     /// Saves the state before grading, so that other processes can share the work and a later run

@@ -23,7 +23,7 @@ pub(crate) use course::report_in_course;
 pub use course::{CourseFile, check_assignments, course};
 pub use exercise::exercise;
 pub(crate) use lints::report_in_lint;
-pub use rubric::{RubricFile, left_to_star, rubric};
+pub use rubric::{RubricFile, explain_limits, left_to_star, rubric};
 pub(crate) use rubric::{SKIPPED_REMEDY, rubric_with_skipped, selects};
 pub use source::suggest;
 

@@ -15,7 +15,6 @@ mod shims;
 
 pub use functions::{Documented, functions};
 pub use header::Header;
-pub(crate) use header::starts_with_requirement;
 pub use hidden::hidden_checks;
 pub use shims::shims;
 

@@ -13,7 +13,6 @@ use super::handout::{Damaged, Handout};
 use super::manifest::{self, CargoManifest, Manifest};
 use super::parts::is_ignored;
 use super::{Tree, path_crates};
-use moulinette_model::ids::ExerciseId;
 
 /// The folder of a checkout that holds the sample submissions.
 pub const SAMPLES: &str = "tests/submissions";
@@ -27,25 +26,12 @@ pub const MAX_FILE_BYTES: u64 = 16 << 20;
 pub struct Course {
     pub(super) files: Tree,
     origin: Origin,
-    /// The drafts of each exercise. Their code was removed from the `checks.rs` in `files`.
-    pub(super) drafts: BTreeMap<ExerciseId, Drafts>,
     /// The files of `rubrics/` in whose place another file is used, such as a file from
     /// `--rubrics`, by path.
     replaced: BTreeMap<String, Replacement>,
     /// The folders of the course's own crates that manifests depend on by path.
     path_crates: BTreeSet<String>,
     manifest: Arc<OnceLock<Option<CargoManifest>>>,
-}
-
-/// The drafts of one exercise: the checks in its `checks.rs` that name no requirement.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) struct Drafts {
-    /// The function name of each draft. Empty if an unmatched bracket or quote in `checks.rs` keeps
-    /// the names from being read.
-    pub(crate) names: Vec<String>,
-    /// The text of `checks.rs` without the checks that count for points. Each line keeps its
-    /// number.
-    pub(crate) text: String,
 }
 
 /// A file of `rubrics/` that was replaced by a file from outside the course, as with `--rubrics`.
@@ -108,7 +94,6 @@ impl Course {
             manifest: Arc::default(),
             files,
             origin,
-            drafts: BTreeMap::new(),
             replaced: BTreeMap::new(),
         }
     }

@@ -35,7 +35,6 @@ pub mod crates;
 mod defaults;
 pub mod diagnostic;
 pub mod discovery;
-pub mod drafts;
 pub mod embedded;
 mod exercise_key;
 pub mod extracted;

@@ -1,6 +1,6 @@
 //! Builds a [`Course`] from a directory, or from the files that are embedded in the program.
 //!
-//! Loading sets the [drafts] aside, and then adds the files that a course may leave out.
+//! Loading adds the files that a course may leave out.
 
 use std::borrow::Cow;
 use std::path::Path;
@@ -8,7 +8,7 @@ use std::path::Path;
 use crate::embedded::{Blob, Embedded};
 use crate::files::{Course, CourseError, Origin, read_tree};
 use crate::parts::PARTS;
-use crate::{Tree, defaults, drafts, lints, path_crates};
+use crate::{Tree, defaults, lints, path_crates};
 
 /// The folders that a directory must have to be a course.
 const REQUIRED_PARTS: [&str; 3] = ["exercises", "reference", "rubrics"];
@@ -21,7 +21,7 @@ impl Course {
             files.insert(path.to_owned(), Cow::Borrowed(bytes));
         }
 
-        Self::without_drafts(files, Origin::Embedded)
+        Self::with_defaults(files, Origin::Embedded)
     }
 
     /// Reads a course from the directory `root`, and supplies the optional files that the course
@@ -55,36 +55,17 @@ impl Course {
             defaults::add_runtimes(&mut files, runtimes);
         }
 
-        // Take the drafts out of the files, so that no mark depends on them, and generate the
-        // missing files.
-        Ok(Self::without_drafts(
+        Ok(Self::with_defaults(
             files,
             Origin::Directory(root.to_owned()),
         ))
     }
 
-    /// Sets the drafts in the author's `files` aside, and supplies the optional files.
-    fn without_drafts(mut files: Tree, origin: Origin) -> Self {
-        // Taking the drafts out may remove a function that only cases need, so acceptors are
-        // written first. The second call serves a file in which a draft has a syntax error.
-        crate::checks::acceptor::add_files(&mut files);
-        let drafts = drafts::take(&mut files);
+    /// Returns the course of the author's `files`, with the generated and the optional files added.
+    fn with_defaults(mut files: Tree, origin: Origin) -> Self {
         crate::checks::acceptor::add_files(&mut files);
         defaults::add_exercise_files(&mut files);
-
-        let mut course = Self::new(files, origin);
-        course.drafts = drafts;
-        course
-    }
-
-    /// Returns a copy of the course in which the [drafts] replace the hidden checks of their
-    /// exercises. The copy must never be used for marks.
-    #[must_use]
-    pub fn with_drafts(&self) -> Self {
-        let mut course = self.clone();
-        drafts::put_back(&mut course.files, &self.drafts);
-        defaults::add_exercise_files(&mut course.files);
-        course
+        Self::new(files, origin)
     }
 }
 

@@ -4,6 +4,5 @@
 //! loading and the policy ([`moulinette_submission`]), the build ([`moulinette_compile`]), the
 //! checks ([`run`]) and scoring ([`moulinette_score`]).
 
-mod drafts;
 pub mod grade;
 pub mod run;

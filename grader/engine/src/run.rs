@@ -100,7 +100,7 @@ pub(crate) async fn run_checks(
 
     // Partial compilation may have disabled code that no test runs. All public checks can then pass
     // although `cargo test` would not compile. In that case, fail one of them.
-    public::charge_uncompiled(&context.package.suite, programs, &mut checks);
+    public::charge_uncompiled(&context.package, programs, &mut checks);
 
     working_code::require(context, programs, options, &checks, &mut budgets).await?;
     checks.extend(budgets);

@@ -178,11 +178,12 @@ fn measure_both(
     workload: &str,
     settings: Settings,
 ) -> [Result<Outcome, BenchError>; 2] {
+    // The workload `ages` is near both limits, so that its sampling does not end early.
     let growth = Bound::Growth {
         sizes: vec![64, 256],
-        limit: 1.5,
+        limit: 0.15,
     };
-    [time(2.0), growth].map(|bound| {
+    [time(1.25), growth].map(|bound| {
         Bench::new(
             &launcher(roles[0]),
             &launcher(roles[1]),
@@ -233,7 +234,6 @@ fn a_coarse_clock_decides_nothing_but_wrong_results() {
 fn a_long_measurement_sets_the_workload_up_again() {
     let settings = Settings {
         min_samples: 60,
-        long: Duration::MAX / 1000,
         effort: Duration::MAX,
         ..Settings::default()
     };

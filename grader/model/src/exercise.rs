@@ -448,7 +448,7 @@ pub struct Invariant {
     pub checks: Vec<CheckId>,
 }
 
-/// A performance check: a workload and a limit on its cost.
+/// A performance check: a workload and the cost to measure. The rubric has the limit.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[schemars(deny_unknown_fields)]
 pub struct Budget {
@@ -471,9 +471,6 @@ pub struct Budget {
     #[serde(default)]
     #[schemars(inner(range(min = 1, max = u32::MAX)))]
     pub sizes: Vec<u64>,
-    /// The highest value of the measured quantity that passes.
-    #[schemars(range(min = 0, max = 1e9))]
-    pub limit: f64,
 }
 
 /// The quantity that a budget limits.

@@ -9,6 +9,7 @@
 
 pub mod adjustment;
 pub mod attempts;
+pub mod budget;
 pub mod cargo_config;
 pub mod check;
 pub mod command_line;
@@ -41,5 +42,6 @@ pub mod starter;
 pub mod term;
 pub mod text;
 pub mod verdict;
+pub mod verdict_rules;
 
 pub use judge::diagram;

@@ -5,10 +5,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+use super::budget::Limit;
 use super::exact::Exact;
 use super::ids::{CheckId, CriterionId, ExerciseId};
 use super::language::Text;
 use super::points::{Points, Weight};
+use super::verdict_rules::VerdictRules;
 
 /// A validated rubric: its criteria are scaled to 100 points and share no check.
 #[derive(Debug, Clone, PartialEq)]
@@ -18,6 +20,7 @@ pub struct Rubric {
     criteria: Vec<Criterion>,
     penalties: Penalties,
     critical: Critical,
+    verdict_rules: VerdictRules,
 }
 
 /// The checks that must all pass for an exercise to earn more than a cap.
@@ -258,12 +261,36 @@ impl Rubric {
             criteria,
             penalties,
             critical: Critical::default(),
+            verdict_rules: VerdictRules::default(),
         })
     }
 
     /// Sets the critical checks and their cap.
     pub fn with_critical(self, critical: Critical) -> Self {
         Self { critical, ..self }
+    }
+
+    /// Sets the limits of the budgets, and the checks of weight 0, which must be voided already.
+    pub fn with_verdict_rules(self, verdict_rules: VerdictRules) -> Self {
+        Self {
+            verdict_rules,
+            ..self
+        }
+    }
+
+    /// Returns the settings on which verdicts depend.
+    pub fn verdict_rules(&self) -> &VerdictRules {
+        &self.verdict_rules
+    }
+
+    /// Returns the limit of the budget `id`. The catalog refuses a rubric that lacks a limit.
+    pub fn limit(&self, id: &CheckId) -> Option<Limit> {
+        self.verdict_rules.limits.get(id).copied()
+    }
+
+    /// Returns whether the check `id` has weight 0.
+    pub fn is_weightless(&self, id: &CheckId) -> bool {
+        self.verdict_rules.weightless.contains(id)
     }
 
     /// Returns the critical checks and their cap.
@@ -312,12 +339,16 @@ impl Rubric {
         let mut voided = self.voided.clone();
         voided.retain(|id, _| !dropped.contains(id));
 
+        let mut verdict_rules = self.verdict_rules.clone();
+        verdict_rules.retain(|id| !dropped.contains(id));
+
         Some(Self {
             exercise: self.exercise.clone(),
             voided,
             criteria,
             penalties: self.penalties,
             critical,
+            verdict_rules,
         })
     }
 
@@ -337,7 +368,13 @@ impl Rubric {
         // The checks are gone already, so this rescales only for criteria that are now empty.
         let ids: Vec<CheckId> = voided.keys().cloned().collect();
         let rubric = self.without(&ids)?;
-        Some(Self { voided, ..rubric })
+
+        // A voided budget still runs, and so keeps its limit.
+        Some(Self {
+            voided,
+            verdict_rules: self.verdict_rules,
+            ..rubric
+        })
     }
 
     /// Returns the checks that were taken out of the rubric, each with the reason. These checks

@@ -77,8 +77,8 @@ pub struct CompileError {
     pub incompatible_crate: Option<String>,
 }
 
-/// The text that replaces the message of a secret test, because the message could quote the test's
-/// source.
+/// The text that students get in place of the message of a secret test, which could quote the
+/// test's source.
 pub const SECRET_DETAIL: &str = "this test is secret, so its message is not shown";
 
 /// One check and its outcome.
@@ -93,10 +93,10 @@ pub struct CheckRecord {
     /// The explanation in the parts that reports show. Absent if `detail` says all that is known.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reason: Option<Box<Reason>>,
-    /// The end of the output of a failed public test. Empty for a secret test.
+    /// The end of the output of a failed test.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub printed: String,
-    /// The input and the output of a public case that did not pass. `printed` has its standard error.
+    /// The input and the output of a case that did not pass. `printed` has its standard error.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub transcript: Option<Box<Transcript>>,
     /// Whether this test is a *stand-in*: it passed, but was given a failing verdict because code
@@ -135,6 +135,43 @@ pub struct CheckRecord {
 }
 
 impl CheckRecord {
+    /// Returns all that a student may see of this result of a secret check: the verdict. All fields
+    /// are listed, so that a new field needs a decision here.
+    pub fn to_secret(&self) -> Self {
+        let detail = if self.verdict.earns() {
+            ""
+        } else {
+            SECRET_DETAIL
+        };
+        Self {
+            id: self.id.clone(),
+            verdict: self.verdict,
+            detail: detail.to_owned(),
+            reason: None,
+            printed: String::new(),
+            transcript: None,
+            is_stand_in: self.is_stand_in,
+            counterexample: None,
+            findings: Vec::new(),
+            resource: None,
+            was_refused_a_thread: false,
+            measurement: None,
+            blocked: None,
+            repetitions: Vec::new(),
+            wall_ms: 0.0,
+            cpu_ms: 0.0,
+        }
+    }
+
+    /// Returns the figures of a budget that was within its limit, even if the budget is blocked.
+    pub(crate) fn passed_measurement(&mut self) -> Option<&mut Measurement> {
+        let (verdict, measurement) = match &mut self.blocked {
+            Some(blocked) => (blocked.verdict, &mut blocked.measurement),
+            None => (self.verdict, &mut self.measurement),
+        };
+        measurement.as_mut().filter(|_| verdict == Verdict::Passed)
+    }
+
     /// Takes the points of a budget away, because the checks `by` fail on the measured code. Does
     /// nothing if there are no such checks.
     pub fn block(&mut self, by: Vec<CheckId>) {

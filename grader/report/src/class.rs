@@ -12,11 +12,11 @@ use moulinette_score::scorecard::{Scorecard, State};
 
 mod checks;
 mod distribution;
-pub mod drafts;
 mod heat_map;
 pub mod layout;
 mod sections;
 pub mod term;
+mod uncounted;
 mod uploads;
 
 use checks::ExerciseStats;
@@ -72,8 +72,7 @@ pub struct ClassPage {
     pub attention: Vec<Attention>,
     /// The name of the assignment, or the IDs of its exercises.
     pub assignment: String,
-    /// The drafts that were run on the class.
-    pub drafts: Vec<drafts::Draft>,
+    uncounted: uncounted::Checks,
     scale: Scale,
     pass_mark: Points,
     rows: Vec<Row>,
@@ -178,6 +177,7 @@ impl ClassPage {
         for exercise in &card.exercises {
             let stats = self.exercises.entry(exercise.id.clone()).or_default();
             stats.add(row_index, card, exercise);
+            self.uncounted.add(row_index, card, exercise);
 
             for check in checks::decided(exercise) {
                 row.checks.record(check.verdict.earns());

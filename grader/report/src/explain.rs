@@ -68,6 +68,9 @@ pub fn explain(
     let mut page = Page::new(options);
     if let Some(name) = check {
         for (exercise, check) in find_checks(&exercises, name)? {
+            if let Some(voided) = exercise.voided.iter().find(|it| it.check.id == check.id) {
+                page.text(0, WARNING, &overall::voided_notice(exercise, voided));
+            }
             write_check(&mut page, card, exercise, check, options);
         }
         return Ok(page.finish());
@@ -113,7 +116,8 @@ pub fn find_checks<'c>(
     let mut matches = Vec::new();
     let mut other_ids = Vec::new();
     for &exercise in exercises {
-        for check in &exercise.checks {
+        let uncounted = exercise.voided.iter().map(|voided| &voided.check);
+        for check in exercise.checks.iter().chain(uncounted) {
             let id = check.id.to_string();
             if check.id.name() == name || id == name {
                 matches.push((exercise, check));

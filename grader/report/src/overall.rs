@@ -6,7 +6,7 @@ use moulinette_model::command_line;
 use moulinette_model::locale::{tr, translate_stored};
 use moulinette_model::points::Points;
 use moulinette_model::scale::Scale;
-use moulinette_score::scorecard::{Score, Scorecard, State};
+use moulinette_score::scorecard::{ExerciseScore, Score, Scorecard, State, VoidedCheck};
 
 use super::{completion, escape, gates, hand_marks, view};
 
@@ -130,6 +130,16 @@ pub(crate) fn general_notices(card: &Scorecard) -> Vec<String> {
     list_notices(card, Vec::new())
 }
 
+/// Returns the sentence that says that a check of `exercise` does not count, and why.
+pub(crate) fn voided_notice(exercise: &ExerciseScore, voided: &VoidedCheck) -> String {
+    tr!(
+        "voided",
+        exercise = exercise.id,
+        check = voided.check.id,
+        reason = voided.reason
+    )
+}
+
 /// Returns the messages about the grading as a whole: ungraded exercises, warnings about the
 /// sandbox and the upload, voided checks, adjustments, and remarks on how to read the mark.
 /// `hand_marks` has the lines about hand marks to include, and is empty if the report shows them
@@ -150,12 +160,7 @@ fn list_notices(card: &Scorecard, hand_marks: Vec<String>) -> Vec<String> {
     // A voided check is one that the rubric excludes from the mark.
     for exercise in &card.exercises {
         for voided in &exercise.voided {
-            lines.push(tr!(
-                "voided",
-                exercise = exercise.id,
-                check = voided.check.id,
-                reason = voided.reason
-            ));
+            lines.push(voided_notice(exercise, voided));
         }
     }
     lines.extend(hand_marks);

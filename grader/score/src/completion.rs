@@ -21,7 +21,15 @@ pub(crate) fn find_missing(result: &ExerciseResult<'_>) -> Option<MissingComplet
                 .iter()
                 .filter(|it| it.verdict == Verdict::NotCompiled);
             let check = uncompiled.find(|it| result.exercise.is_completion_check(&it.id))?;
-            check.detail.clone()
+            let is_secret = result
+                .checks
+                .iter()
+                .any(|it| it.id == check.id && it.is_secret);
+            if is_secret {
+                check.to_secret().detail
+            } else {
+                check.detail.clone()
+            }
         }
         RunResults::BuildFailed { errors, .. } => {
             let error = errors.iter().find(|it| contradicts(it, completion))?;

@@ -5,7 +5,7 @@
 //!
 //! A missing completion alone leaves no gate undecided, so that deleting a stub gains nothing.
 
-use crate::scorecard::{ExerciseScore, Scorecard, State};
+use crate::scorecard::{ExerciseScore, Scorecard};
 use moulinette_model::gate::{Gate, GateCause, GateOutcome, GateResult};
 use moulinette_model::ids::{CheckId, ExerciseId};
 use moulinette_model::points::Points;
@@ -89,7 +89,7 @@ fn require_pass<'a>(exercise: &'a ExerciseScore, id: &'a CheckId) -> Part<'a> {
             Verdict::Inconclusive => GateOutcome::Undecided,
             _ => GateOutcome::Failed,
         },
-        None if exercise.state == State::Missing => GateOutcome::Failed,
+        None if exercise.missing_checks.contains(id) => GateOutcome::Failed,
         None => GateOutcome::NotApplicable,
     };
     Part {

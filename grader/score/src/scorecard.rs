@@ -355,7 +355,7 @@ pub struct CheckScore {
     /// The explanation in the parts that reports show. Absent if `detail` says all that is known.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reason: Option<Box<Reason>>,
-    /// The end of the output of a failed public test. Empty for a secret test.
+    /// The end of the output of a failed test. Students do not get that of a secret test.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub printed: String,
     /// The input and the output of a public case that did not pass. `printed` has its standard error.

@@ -10,7 +10,7 @@ use crate::criteria::{self, Hand};
 use crate::scorecard::CheckScore;
 use moulinette_model::ids::CheckId;
 use moulinette_model::result::ExerciseResult;
-use moulinette_model::run_results::RunResults;
+use moulinette_model::run_results::{RunResults, SECRET_DETAIL};
 use moulinette_model::verdict::Verdict;
 
 /// Moves the failure of the *stand-in*, if `checks` has one, to the public test whose failure costs
@@ -26,7 +26,7 @@ pub(crate) fn move_to_cheapest(
     hand: Hand<'_>,
     checks: &mut [CheckScore],
 ) {
-    let Some(stand_in) = find_stand_in(&result.results, checks) else {
+    let Some(stand_in) = find_stand_in(result, checks) else {
         return;
     };
 
@@ -55,7 +55,7 @@ pub(crate) fn move_to_cheapest(
     let mut cheapest = stand_in;
     let mut most_points = points_if_failed(&checks[stand_in].id);
     for (index, check) in checks.iter().enumerate() {
-        if !check.id.kind().is_test() {
+        if !check.id.kind().is_test() || result.rubric.is_weightless(&check.id) {
             continue;
         }
         let points = points_if_failed(&check.id);
@@ -66,7 +66,10 @@ pub(crate) fn move_to_cheapest(
     }
 
     let verdict = mem::replace(&mut checks[stand_in].verdict, Verdict::Passed);
-    let detail = mem::take(&mut checks[stand_in].detail);
+    let mut detail = mem::take(&mut checks[stand_in].detail);
+    if checks[stand_in].secret && !checks[cheapest].secret {
+        detail = SECRET_DETAIL.to_owned();
+    }
     checks[cheapest].verdict = verdict;
     checks[cheapest].detail = detail;
 
@@ -77,14 +80,16 @@ pub(crate) fn move_to_cheapest(
 
 /// Returns the index in `checks` of the *stand-in*: the test that passed, but was given a failing
 /// verdict because code that no test runs does not compile.
-fn find_stand_in(results: &RunResults, checks: &[CheckScore]) -> Option<usize> {
+fn find_stand_in(result: &ExerciseResult<'_>, checks: &[CheckScore]) -> Option<usize> {
     let RunResults::Graded {
         checks: records, ..
-    } = results
+    } = &result.results
     else {
         return None;
     };
 
-    let record = records.iter().find(|record| record.is_stand_in)?;
+    let record = records
+        .iter()
+        .find(|record| record.is_stand_in && !result.rubric.is_weightless(&record.id))?;
     checks.iter().position(|check| check.id == record.id)
 }

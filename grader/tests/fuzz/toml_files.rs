@@ -16,7 +16,7 @@ use super::{cases, damaged};
 const EXERCISE: &str = "id = \"ex07\"\ntitle = \"Tracing\"\nsummary = \"Traces réparties\"\nentry = \"src/lib.rs\"\n\
 crates = [\"serde\", \"tokio\"]\nnetwork = \"loopback\"\nallows = [\"std::fs\"]\n[limits]\ncpu_ms = 4000\nthreads = 16\n\
 [[requirement]]\nid = \"R1\"\ntext = \"Un identifiant est non nul.\"\nconcepts = [\"5.4.7.a\"]\n\
-[[budget]]\nid = \"parse\"\nrequirement = \"R1\"\nworkload = \"parse\"\nkind = \"growth\"\nsizes = [64, 256, 1024]\nlimit = 1.5\n";
+[[budget]]\nid = \"parse\"\nrequirement = \"R1\"\nworkload = \"parse\"\nkind = \"growth\"\nsizes = [64, 256, 1024]\n";
 
 const RUBRIC: &str = "exercise = \"ex07\"\n[[criterion]]\nid = \"ids\"\ntitle = \"Identifiants\"\npoints = 60.5\n\
 checks = [\"spec/a\", \"hidden/b\"]\nweights = { \"hidden/b\" = 2.0 }\nrule = \"all-or-nothing\"\n\
@@ -154,13 +154,12 @@ proptest! {
 
     #[test]
     fn exercises_round_trip(
-        title in "\\PC{1,20}", allows in prop::sample::subsequence(Module::NAMED.to_vec(), 0..8), cpu_ms in 10..60_000_u64, limit in 0.1..1e6_f64
+        title in "\\PC{1,20}", allows in prop::sample::subsequence(Module::NAMED.to_vec(), 0..8), cpu_ms in 10..60_000_u64
     ) {
         let mut valid = read_exercise(EXERCISE).unwrap();
         valid.title = format!("T{title}").as_str().into();
         valid.allows = allows.into_iter().map(|(_, module)| module).collect();
         valid.limits.cpu_ms = cpu_ms;
-        valid.budgets[0].limit = limit;
         let written = toml::to_string(&valid).unwrap();
         prop_assert_eq!(read_exercise(&written), Ok(valid));
     }

@@ -35,7 +35,6 @@ requirement = "R9"
 workload = "merge"
 kind = "time"
 size = 1024
-limit = 4.0
 
 [[budget]]
 id = "compare-allocations"
@@ -43,8 +42,11 @@ requirement = "R9"
 workload = "compare"
 kind = "allocations"
 size = 1024
-limit = 16.0
 "#;
+
+/// The table of the rubric with the limits of [`BUDGETS`].
+const BUDGET_LIMITS: &str =
+    "[budget_limits]\n'budget/merge-time' = 4\n'budget/compare-allocations' = 16\n";
 
 /// Low limits, so that hangs end quickly. The memory limit must be reachable within the CPU limit:
 /// a fresh virtual machine can take 0.3 s to fault in 128 MiB.
@@ -132,6 +134,7 @@ fn judge(text: &str) -> String {
 
 fn rubric(budgets: bool) -> String {
     const FREE: &str = "{ each = 0, cap = 0 }";
+    let limits = if budgets { BUDGET_LIMITS } else { "" };
     let specs = SPECS.iter().map(|name| format!("\"spec/{name}\""));
     let hidden = HIDDEN.iter().map(|name| format!("\"hidden/{name}\""));
     let budgets = BUDGETS
@@ -140,7 +143,7 @@ fn rubric(budgets: bool) -> String {
         .map(|name| format!("\"budget/{name}\""));
     let checks: Vec<String> = specs.chain(hidden).chain(budgets).collect();
     format!(
-        "exercise = \"ex00\"\npenalties = {{ warning = {FREE}, missing_docs = {FREE}, policy = {FREE} }}\n[[criterion]]\nid = \"all\"\ntitle = \"Tout\"\npoints = 100\nchecks = [{}]\n",
+        "exercise = \"ex00\"\npenalties = {{ warning = {FREE}, missing_docs = {FREE}, policy = {FREE} }}\n[[criterion]]\nid = \"all\"\ntitle = \"Tout\"\npoints = 100\nchecks = [{}]\n{limits}",
         checks.join(", ")
     )
 }

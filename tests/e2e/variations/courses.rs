@@ -20,7 +20,6 @@ mod course_text;
 mod crates;
 mod disk;
 mod doctests;
-mod drafts;
 mod general_crates;
 mod handouts;
 mod integration;
@@ -46,6 +45,7 @@ mod toolchains;
 mod units;
 mod walk;
 mod weeks;
+mod weight_zero;
 mod work_files;
 
 /// Files by relative path.
@@ -102,6 +102,25 @@ impl Example {
                 .expect("the folder is writable");
             fs::write(path, text).expect("the file is writable");
         }
+    }
+
+    /// Writes the default rubric with the `limits` of budgets, written as `NAME=LIMIT` with spaces
+    /// between. Returns the rubric.
+    pub fn set_limits(&self, limits: &str) -> String {
+        let mut rubric = format!("{RUBRIC}[budget_limits]\n");
+        for (name, limit) in limits
+            .split_whitespace()
+            .filter_map(|it| it.split_once('='))
+        {
+            rubric += &format!("'budget/{name}' = {limit}\n");
+        }
+        self.write("course/rubrics", &[("lists.toml", &rubric)]);
+        rubric
+    }
+
+    /// Returns the text of a file in the folder.
+    pub fn text(&self, path: &str) -> String {
+        fs::read_to_string(self.path().join(path)).expect("the file was written")
     }
 
     /// Runs the program in the folder, on the course. `arguments` are separated by spaces.

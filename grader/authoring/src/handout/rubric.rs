@@ -114,6 +114,8 @@ pub(super) fn to_toml(rubric: &Rubric, criteria: &[Criterion]) -> Result<String,
         "criterion": tables,
         "penalties": rubric.penalties(),
         "void": rubric.voided(),
+        "budget_limits": rubric.verdict_rules().limits,
+        "weightless": rubric.verdict_rules().weightless,
     }))
 }
 

@@ -8,13 +8,15 @@ use std::{env, io};
 use clap::{Args, ValueEnum, value_parser};
 
 use super::display::Progress;
-use crate::{CliError, Common, Exit, SandboxArg, kit, selection, session};
+use crate::{CliError, Common, Exit, SandboxArg, kit, output, selection, session};
 use moulinette_cohort::{Class, CohortError, Completion, Settings, Slurm, Upload};
 use moulinette_course::Course;
 use moulinette_course::catalog::Catalog;
 use moulinette_engine::grade::Grader;
 use moulinette_engine::run::RunOptions;
 use moulinette_host::cache;
+use moulinette_model::advise;
+use moulinette_report::count;
 
 /// The default of `--tasks`.
 const DEFAULT_TASKS: u16 = 32;
@@ -36,7 +38,7 @@ pub(super) struct EngineArgs {
     sbatch: Vec<String>,
 }
 
-#[derive(Debug, Args)]
+#[derive(Debug, Clone, Copy, Args)]
 pub(crate) struct HostArgs {
     /// Number of parallel jobs [default: the number of CPUs, or 2 per Slurm task]
     #[arg(long, short, value_name = "N", value_parser = value_parser!(u16).range(1..))]
@@ -75,11 +77,6 @@ impl EngineArgs {
             ));
         }
         Ok(())
-    }
-
-    /// Returns whether the class is graded on this machine, and not with Slurm.
-    pub(super) fn is_local(&self) -> bool {
-        self.engine == Engine::Local
     }
 
     /// Creates the grader of this process. With Slurm, each task creates a grader of its own.
@@ -170,6 +167,49 @@ impl EngineArgs {
 }
 
 impl HostArgs {
+    /// Grades the uploads of `class` that an edit of a rubric has left without results. Fails if
+    /// this host would grade them with other settings than the rest of the class.
+    pub(crate) fn grade_again(
+        self,
+        class: &Class,
+        course: Course,
+        catalog: &Catalog,
+        common: &Common,
+    ) -> Result<(), CliError> {
+        let mut uploads = class.uploads();
+        uploads.retain(|upload| class.completion(upload) < Completion::Provisional);
+        if uploads.is_empty() {
+            return Ok(());
+        }
+
+        let recorded = &class.state.settings;
+        let mut grader = self.grader(course, recorded.seed, common)?;
+        if let Some(setting) = recorded.difference(&Settings::of(&grader, catalog)) {
+            return Err(CliError::Usage(format!(
+                "the edit needs new measurements, but {setting} has changed; grade the class again with `{}`",
+                advise!("cohort --output {}", class.dir.display())
+            )));
+        }
+
+        output::print(&format!(
+            "Grading {} again, because a budget's limit or a weight of 0 has changed.",
+            count(uploads.len(), "upload")
+        ))?;
+        let engine = EngineArgs {
+            host: self,
+            engine: Engine::Local,
+            tasks: None,
+            sbatch: Vec::new(),
+        };
+        engine.grade(
+            class,
+            &uploads,
+            &mut grader,
+            &Arc::new(catalog.clone()),
+            common,
+        )
+    }
+
     /// Creates a grader for a class, and warns if this host isolates submissions only weakly.
     pub(crate) fn grader(
         &self,

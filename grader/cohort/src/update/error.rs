@@ -26,6 +26,12 @@ pub enum UpdateError {
         command = advise!("cohort --output {}", dir.display())
     )]
     OtherChecks { dir: PathBuf, exercise: ExerciseId },
+    #[error(
+        "a budget's limit or a weight of 0 has changed in the rubric of {exercise} since the class \
+         was graded; undo that edit, or apply it with `{command}`",
+        command = advise!("rescore {} --apply", dir.display())
+    )]
+    OtherVerdictRules { dir: PathBuf, exercise: ExerciseId },
     // The inner message ends with the name of an option, which only `cohort` has.
     #[error("{0} of `cohort`")]
     AmbiguousDueDate(#[from] AmbiguousDueDate),

@@ -64,16 +64,20 @@ impl Update {
     }
 
     /// Fails if `catalog` has an exercise that the class has not graded, or has graded with other
-    /// checks.
+    /// checks or limits.
     fn require_same_checks(&self, course: &Course, catalog: &Catalog) -> Result<(), CohortError> {
         for (id, package) in &catalog.packages {
-            if self.class.has_checks_of(course, package)? {
+            let has_checks = self.class.has_checks_of(course, package)?;
+            let graded_rules = self.class.state.settings.verdict_rules_of(id);
+            if has_checks && graded_rules == *package.rubric.verdict_rules() {
                 continue;
             }
 
             let dir = self.class.dir.clone();
             let exercise = id.clone();
-            let error = if self.class.state.settings.exercises.contains_key(id) {
+            let error = if has_checks {
+                UpdateError::OtherVerdictRules { dir, exercise }
+            } else if self.class.state.settings.exercises.contains_key(id) {
                 UpdateError::OtherChecks { dir, exercise }
             } else {
                 UpdateError::AddedExercise { dir, exercise }
@@ -111,6 +115,8 @@ impl Update {
                 .settings
                 .exercises
                 .retain(|id, _| catalog.packages.contains_key(id));
+            let rules = &mut state.settings.verdict_rules;
+            rules.retain(|id, _| catalog.packages.contains_key(id));
         }
         Ok(())
     }

@@ -25,7 +25,7 @@ use moulinette_model::starter::Starter;
 mod check_list;
 mod parts;
 
-use check_list::{list_checks, read_hidden_checks};
+use check_list::list_checks;
 pub(super) use parts::is_divided;
 
 /// The length of [`Package::rubric_digest`], in hexadecimal digits.
@@ -45,8 +45,8 @@ pub struct Package {
     pub driver: Vec<(String, String)>,
     /// The text of workload.rs, if the exercise has budgets.
     pub workload: Option<String>,
-    /// A digest of everything that the exercise's verdicts depend on. Results are cached under this
-    /// key.
+    /// A digest of everything that the exercise's verdicts depend on, apart from
+    /// [`Rubric::verdict_rules`]. Results are cached under both.
     pub key: String,
     /// The exercise's rubric.
     pub rubric: Rubric,
@@ -146,21 +146,6 @@ impl Package {
         package
     }
 
-    /// Returns a copy whose only checks are the exercise's drafts. `course` must come from
-    /// [`Course::with_drafts`]. The rubric does not apply to the copy.
-    pub fn drafts(&self, course: &Course) -> Result<Self, Invalid> {
-        let id = &self.exercise.id;
-        let mut package = Self {
-            checks: read_hidden_checks(course, id).map_err(Invalid)?,
-            driver: read_driver(course, id).map_err(Invalid)?,
-            workload: None,
-            key: exercise_key(course, id),
-            ..self.clone()
-        };
-        package.exercise.budgets.clear();
-        Ok(package)
-    }
-
     /// Reads the exercise `id` with its checks and its rubric, and stops at the first file with
     /// problems. `crates` has the names of the dependencies of the course's workspace, from which
     /// the exercise picks the crates that submissions can use.
@@ -206,6 +191,7 @@ impl Package {
         };
 
         let (rubric, rubric_digest) = read_rubric(course, &exercise, &checks, rules)?;
+        require_limits(course, &exercise, &rubric)?;
 
         let mut package = Self {
             driver: read_driver(course, id)?,
@@ -382,6 +368,34 @@ fn read_rubric(
     Ok((rubric, digest))
 }
 
+/// Fails unless `rubric` has a limit for each budget of `exercise`.
+fn require_limits(
+    course: &Course,
+    exercise: &Exercise,
+    rubric: &Rubric,
+) -> Result<(), Vec<Diagnostic>> {
+    let mut problems = Vec::new();
+    for budget in &exercise.budgets {
+        let id = budget.check_id();
+        if rubric.limit(&id).is_none() {
+            let meaning = budget.explain_limit();
+            problems.push(Diagnostic::about(
+                course.label(&format!("rubrics/{}.toml", exercise.id)),
+                format!("`{id}` has no limit"),
+                format!(
+                    "add `\"{id}\" = N` to the table `[budget_limits]`, where N is the {meaning}"
+                ),
+            ));
+        }
+    }
+
+    if problems.is_empty() {
+        Ok(())
+    } else {
+        Err(problems)
+    }
+}
+
 /// Returns the text of workload.rs, or `None` if the exercise has no budgets.
 fn read_workload(course: &Course, exercise: &Exercise) -> Result<Option<String>, Vec<Diagnostic>> {
     if exercise.budgets.is_empty() {
@@ -437,7 +451,7 @@ fn placeholder_rubric(id: &ExerciseId) -> Result<Rubric, Vec<Diagnostic>> {
 /// Removes the budgets that are not among `checks`, as in a handout with only public checks.
 fn retain_listed_budgets(exercise: &mut Exercise, checks: &[CheckInfo]) {
     exercise.budgets.retain(|budget| {
-        let id = CheckId::new(CheckKind::Budget, &budget.id);
+        let id = budget.check_id();
         checks.iter().any(|check| check.id == id)
     });
 }

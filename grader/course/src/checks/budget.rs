@@ -2,7 +2,7 @@
 
 use std::ops::RangeInclusive;
 
-use syn::{Attribute, Expr, ExprLit, ItemFn, Lit};
+use syn::{Attribute, Expr, ExprLit, Ident, ItemFn, Lit};
 
 use super::Mistake;
 use super::function::Function;
@@ -17,7 +17,7 @@ pub(super) const SIZE: &str = "size";
 /// The valid input sizes.
 const SIZES: RangeInclusive<u64> = 1..=u32::MAX as u64;
 
-/// The options that set the limit of a budget, each with the quantity that it limits.
+/// The words that choose the quantity which a budget measures.
 const KINDS: [(&str, BudgetUnit); 4] = [
     ("growth", BudgetUnit::Growth),
     ("time", BudgetUnit::Time),
@@ -27,7 +27,7 @@ const KINDS: [(&str, BudgetUnit); 4] = [
 
 /// A budget of a `checks.rs`, with the function that it measures.
 pub(super) struct Budget {
-    /// The limit and the sizes, in the same form as a `[[budget]]` of exercise.toml.
+    /// The kind and the sizes, in the same form as a `[[budget]]` of exercise.toml.
     pub(super) settings: exercise::Budget,
     /// The author's sentence, from the doc comment.
     pub(super) summary: String,
@@ -52,22 +52,16 @@ impl Budget {
         // The attribute holds `name = value` pairs, and each `take` removes those that it reads.
         // The "inputs" are the pairs that give values to the function's arguments. Take `size`
         // before the inputs: it is an option, even if an argument has that name too.
-        let mut settings = Settings::of(attribute)?;
+        let mut settings = Settings::with_words(attribute, &KINDS.map(|(word, _)| word))?;
         let size = settings.take_number(SIZE, SIZES)?;
         let inputs = function.take_inputs(&mut settings)?;
         let sizes = take_sizes(&mut settings)?;
         let unit = take_unit(&mut settings)?;
-        let limits = take_limits(&mut settings)?;
+        let kind = take_kind(&mut settings, attribute, name)?;
 
         // Fail if any pair is left, since its name is unknown.
         settings.finish()?;
 
-        // `kind` is the quantity that is limited, such as time or allocations.
-        let [(kind, limit)] = limits[..] else {
-            let remedy =
-                "write one of `growth`, `time`, `allocations` and `count`, as in `growth = 1.5`";
-            return Err(Mistake::new(attribute, "a budget needs one limit", remedy));
-        };
         require_sizes(attribute, kind, size, &sizes)?;
         require_inputs(&function, &inputs)?;
 
@@ -79,7 +73,6 @@ impl Budget {
             unit,
             size,
             sizes,
-            limit,
         };
         Ok(Self {
             settings,
@@ -110,16 +103,35 @@ fn validate_function(function: &Function, header: &Header) -> Result<(), Mistake
     Ok(())
 }
 
-/// Removes from the attribute's `settings` every option that sets a limit, such as `time = 2`.
-/// Returns each limited quantity with its limit.
-fn take_limits(settings: &mut Settings) -> Result<Vec<(BudgetUnit, f64)>, Mistake> {
-    let mut limits = Vec::new();
-    for (option, kind) in KINDS {
-        if let Some(limit) = settings.take_number(option, 0.0..=1e9)? {
-            limits.push((kind, limit));
+/// Returns the quantity that the budget `name` measures, which is a word of its `attribute`.
+fn take_kind(
+    settings: &mut Settings,
+    attribute: &Attribute,
+    name: &Ident,
+) -> Result<BudgetUnit, Mistake> {
+    let mut kinds = Vec::new();
+    for (word, kind) in KINDS {
+        if let Some(value) = settings.take(word) {
+            let limit: f64 = number(&value, 0.0..=1e9)?;
+            let remedy = format!(
+                "write only `{word}` here, and `\"budget/{name}\" = {limit}` in the rubric's table `[budget_limits]`"
+            );
+            return Err(Mistake::new(
+                &value,
+                "the limit of a budget belongs in the rubric",
+                remedy,
+            ));
+        }
+        if settings.words.iter().any(|given| given == word) {
+            kinds.push(kind);
         }
     }
-    Ok(limits)
+
+    let [kind] = kinds[..] else {
+        let remedy = "write one of `growth`, `time`, `allocations` and `count`";
+        return Err(Mistake::new(attribute, "a budget needs one kind", remedy));
+    };
+    Ok(kind)
 }
 
 /// Removes the list `sizes` from the attribute's `settings`, and returns its numbers. Returns an

@@ -110,7 +110,8 @@ impl<'a> File<'a> {
 fn read_header(function: &ItemFn) -> Result<Header, Mistake> {
     Header::of(&function.attrs).map_err(|error| {
         let name = &function.sig.ident;
-        let remedy = "a check that is not ready for students starts with `/// Draft:`";
+        let remedy =
+            "name a requirement; to run the check without points, give it weight 0 in the rubric";
         Mistake::new(name, format!("`{name}` {error}"), remedy)
     })
 }

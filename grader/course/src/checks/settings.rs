@@ -18,6 +18,8 @@ pub(super) struct Settings {
     pairs: Vec<Pair>,
     /// The arguments of the form `NAME.FIELD = VALUE`.
     fields: Vec<(ExprField, Expr)>,
+    /// The allowed arguments that are a single word.
+    pub(super) words: Vec<Ident>,
     /// The names that the caller has asked for, in backticks. An error lists them as the valid
     /// names.
     known: Vec<String>,
@@ -53,6 +55,11 @@ impl Settings {
     /// Reads the `name = value` pairs of an `attribute` such as `#[check(..)]`. Fails if an
     /// argument is not such a pair, or if a name is set twice.
     pub(super) fn of(attribute: &Attribute) -> Result<Self, Mistake> {
+        Self::with_words(attribute, &[])
+    }
+
+    /// Like [`Self::of`], but also allows each of the `words` as an argument without a value.
+    pub(super) fn with_words(attribute: &Attribute, words: &[&str]) -> Result<Self, Mistake> {
         let mut settings = Self::default();
         let has_parentheses = !matches!(attribute.meta, Meta::Path(_));
         if !has_parentheses {
@@ -63,6 +70,13 @@ impl Settings {
         let parser = Punctuated::<Expr, Token![,]>::parse_terminated;
         let mut seen_names = Vec::new();
         for entry in attribute.parse_args_with(parser)? {
+            if let Ok(word) = name_of(&entry)
+                && words.iter().any(|allowed| word == allowed)
+            {
+                settings.words.push(word);
+                continue;
+            }
+
             if let Expr::Assign(assignment) = &entry
                 && let Expr::Field(field) = &*assignment.left
             {

@@ -32,7 +32,7 @@ fn generators_and_acceptance_functions_stay_in_the_judge() {
         fn doubles(values: u8) -> u8 { lab::is_right(shifted(values)).values() }
 
         /// R1: it is quick.
-        #[budget(time = 2, size = 9)]
+        #[budget(time, size = 9)]
         fn quick(size: usize) -> u8 { lab::double(size) }";
     let expansion = expand_text(text).unwrap();
 
@@ -92,7 +92,7 @@ fn mistake_is_reported_at_its_place() {
     let stack = "#[operations] impl Opaque { fn pop(&mut self); }";
     let with_stack = |check: &str| format!("{check} {stack}");
 
-    let mistakes: [(&str, &str, &str); 15] = [
+    let mistakes: [(&str, &str, &str); 16] = [
         (
             "#[check(n = option::of(0..9))] fn f(n: Option<&mut u8>) {}",
             "Option<&mut u8>",
@@ -141,10 +141,15 @@ fn mistake_is_reported_at_its_place() {
         (
             "#[budget(size = 9)] fn f() -> u8 {}",
             "#[budget(size = 9)]",
-            "needs one limit",
+            "needs one kind",
         ),
         (
-            "#[budget(time = 2, size = 9)] fn f(n: u8) -> u8 {}",
+            "#[budget(time = 2, size = 9)] fn f() -> u8 {}",
+            "2",
+            "belongs in the rubric",
+        ),
+        (
+            "#[budget(time, size = 9)] fn f(n: u8) -> u8 {}",
             "n",
             "has no value",
         ),

@@ -230,7 +230,7 @@ fn is_invariant_id(id: &str) -> bool {
     }
 }
 
-/// Checks the ID, the requirement, the workload, the limit and the sizes of each `[[budget]]` in
+/// Checks the ID, the requirement, the workload and the sizes of each `[[budget]]` in
 /// `exercise.toml`. Problems are reported to `source`, each under the dotted path of its TOML key.
 ///
 /// A budget is a check that limits the cost, such as the CPU time, of an operation: its workload.
@@ -258,7 +258,6 @@ fn validate_budgets(exercise: &Exercise, source: &mut Source<'_>) {
         }
 
         source.require_line(&format!("{path}.workload"), &budget.workload);
-        source.require_range(&format!("{path}.limit"), budget.limit, 0.0..=1e9);
         validate_sizes(budget, &path, source);
     }
 }

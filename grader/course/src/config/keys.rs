@@ -23,6 +23,11 @@ pub(super) fn schema<F: JsonSchema>() -> Value {
 /// advice that names the right place. `own_schema` is the schema of `document`.
 pub(crate) fn advise(document: &DeValue<'_>, own_schema: &Value, offset: usize) -> Option<String> {
     let key = undeclared_key(document, own_schema, offset)?;
+    if key == "limit" {
+        return Some(
+            "the limit of a budget belongs in the rubric, in `[budget_limits]`".to_owned(),
+        );
+    }
 
     let own_places = places(own_schema, "", key);
     if !own_places.is_empty() {

@@ -10,19 +10,24 @@ use serde::Deserialize;
 
 use super::source::{Source, parse};
 use crate::diagnostic::Diagnostic;
+use moulinette_model::budget::Limit;
 use moulinette_model::check::CheckInfo;
 use moulinette_model::exact::Exact;
 use moulinette_model::ids::{CheckId, CheckKind, CriterionId, ExerciseId};
 use moulinette_model::language::{Language, Text};
+use moulinette_model::locale::{self, tr};
 use moulinette_model::points::Points;
 use moulinette_model::rubric::{
     Criterion, Critical, Penalties, Penalty, PreparedDeduction, Rubric, RubricError, Rule,
     Visibility,
 };
 use moulinette_model::rules::CourseRules;
+use moulinette_model::verdict_rules::VerdictRules;
 
+mod limits;
 mod selectors;
 
+pub use limits::explain_limits;
 pub use selectors::left_to_star;
 pub(crate) use selectors::selects;
 use selectors::{CheckWeight, Known, assign_checks, assign_weights, validate_selectors};
@@ -51,6 +56,15 @@ pub struct RubricFile {
     /// Checks that count for nobody: the reason, which students see, by check ID.
     #[serde(default)]
     void: BTreeMap<CheckId, Text>,
+    /// The limit of each budget, by check ID: a growth exponent, a multiple of the reference's time,
+    /// or a count.
+    #[serde(default)]
+    budget_limits: BTreeMap<CheckId, Limit>,
+    /// The checks of weight 0. The command `handout` writes this key, since it lists these checks
+    /// in no criterion.
+    #[serde(default)]
+    #[schemars(skip)]
+    weightless: BTreeSet<CheckId>,
 }
 
 #[derive(Debug, Default, Deserialize, JsonSchema)]
@@ -169,7 +183,13 @@ pub(crate) fn rubric_with_skipped(
         }
 
         let mut voided = file.void;
-        let criteria = build_criteria(file.criterion, known, &mut voided, source);
+        let mut weightless = file.weightless;
+        let mut criteria = build_criteria(file.criterion, known, &voided, &mut weightless, source);
+        for id in &weightless {
+            let reason = Text::from_fn(|language| locale::with(language, || tr!("weight-zero")));
+            voided.entry(id.clone()).or_insert(reason);
+        }
+
         // The rubric's own penalties and cap override the defaults of the course.
         let penalties = file.penalties.apply(&rules.penalties);
         let critical = Critical {
@@ -178,9 +198,21 @@ pub(crate) fn rubric_with_skipped(
         };
         source.require_range("critical_cap", critical.cap, Points::ZERO..=Points::FULL);
 
-        // Combine the parts into a rubric, then take out the checks that do not count.
-        let rubric = assemble(file.exercise, criteria, penalties, source)?;
-        void_checks(rubric.with_critical(critical), voided, known, source)
+        limits::validate(&file.budget_limits, known, source);
+
+        // Errors are located by the positions of the criteria, so validate before any is removed.
+        assemble(file.exercise.clone(), criteria.clone(), penalties, source)?;
+
+        // A criterion whose checks all weigh 0 must not dilute the points of hand marks and bonuses.
+        criteria.retain(|it| it.manual || it.checks.iter().any(|(id, _)| !weightless.contains(id)));
+        let Ok(rubric) = Rubric::new(file.exercise, criteria, penalties) else {
+            source.report("", "no points remain", "give some check a weight above 0");
+            return None;
+        };
+
+        let rubric = void_checks(rubric.with_critical(critical), voided, known, source)?;
+        let limits = file.budget_limits;
+        Some(rubric.with_verdict_rules(VerdictRules { limits, weightless }))
     })
 }
 
@@ -251,12 +283,13 @@ fn validate_prepared_deductions(index: usize, table: &CriterionTable, source: &m
 /// selects and their weights.
 ///
 /// `known` lists the exercise's checks. The `voided` checks count for nobody, so they need no
-/// criterion. The checks of weight 0 are added to `voided`. Mistakes are reported to `source`, the
-/// file being validated.
+/// criterion. The checks of weight 0 are added to `weightless`. Mistakes are reported to `source`,
+/// the file being validated.
 fn build_criteria(
     tables: Vec<CriterionTable>,
     known: Known<'_>,
-    voided: &mut BTreeMap<CheckId, Text>,
+    voided: &BTreeMap<CheckId, Text>,
+    weightless: &mut BTreeSet<CheckId>,
     source: &mut Source<'_>,
 ) -> Vec<Criterion> {
     let checks_by_criterion = assign_checks(&tables, known, voided, source);
@@ -269,7 +302,7 @@ fn build_criteria(
         // Validate `per_finding`, the points that each finding of a lint costs.
         validate_per_finding(index, &table, members, source);
         criteria.push(Criterion {
-            checks: assign_weights(index, &table, members, known, voided, source),
+            checks: assign_weights(index, &table, members, known, weightless, source),
             id: table.id,
             title: table.title,
             points: table.points,

@@ -14,6 +14,7 @@ use moulinette_model::rubric::{Rubric, Rule, Visibility};
 use moulinette_model::rules::CourseRules;
 
 mod term;
+mod verdict_rules;
 
 const EXERCISE: &str = r#"id = "ex07"
 title = "Tracing"
@@ -39,7 +40,6 @@ requirement = "R1"
 workload = "parse"
 kind = "growth"
 sizes = [64, 256, 1024]
-limit = 1.5
 
 [[budget]]
 id = "parse-time"
@@ -47,7 +47,6 @@ requirement = "R1"
 workload = "parse"
 kind = "time"
 size = 1024
-limit = 2
 "#;
 
 const RUBRIC: &str = r#"exercise = "ex07"
@@ -187,12 +186,8 @@ fn an_exercise_is_read_as_it_is_written() {
     assert_eq!(read.limits.threads, 16);
     assert_eq!(read.requirements[0].concepts, ["5.4.7.a", "5.4.7.ab"]);
     assert_eq!(
-        (
-            read.budgets[0].sizes.len(),
-            read.budgets[1].size,
-            read.budgets[1].limit
-        ),
-        (3, Some(1024), 2.0)
+        (read.budgets[0].sizes.len(), read.budgets[1].size,),
+        (3, Some(1024))
     );
     // The published schema describes this very file.
     assert_eq!(
@@ -249,7 +244,6 @@ fn exercise_errors_name_their_line() {
             ("R1", "1", "invalid requirement ID"),
             ("5.4.7.ab", "5..a", "invalid concept"),
             ("5.4.7.ab", "5.4.7.a", "duplicate"),
-            ("1.5", "nan", "out of range"),
             ("ment = \"R1", "ment = \"R9", "unknown requirement"),
             ("64, 256", "64, 64", "increasing"),
             ("parse-time", "parse-growth", "duplicate"),

@@ -74,7 +74,7 @@ impl Header {
 
 /// Returns whether the `text` of a doc comment starts with `R` and a digit, and so is meant to name
 /// a requirement.
-pub(crate) fn starts_with_requirement(text: &str) -> bool {
+pub(super) fn starts_with_requirement(text: &str) -> bool {
     let rest = text.trim_start().strip_prefix('R');
     rest.is_some_and(|rest| rest.starts_with(|first: char| first.is_ascii_digit()))
 }

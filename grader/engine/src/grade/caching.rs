@@ -32,7 +32,10 @@ impl Grader {
         // A handout cannot compare a submission's signatures with the reference's.
         let is_handout = self.env.course.handout().is_some();
         let options = &self.options;
-        let settings = format!("{scope:?} {options:?} {unsupported:?} {layers:?} {is_handout}");
+        let mut rules = package.rubric.verdict_rules().clone();
+        rules.retain(|id| scope.contains(id));
+        let settings =
+            format!("{scope:?} {rules:?} {options:?} {unsupported:?} {layers:?} {is_handout}");
 
         // A partial upload is built with the starter's code, which the package's key leaves out.
         let mut sources = Cow::Borrowed(sources);

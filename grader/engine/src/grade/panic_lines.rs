@@ -44,15 +44,16 @@ pub(super) async fn add(
 
     let suite = &stage.context().await?.package.suite;
     let may_have_aborted = |check: &CheckRecord| {
-        let is_public = suite.test(&check.id).is_some_and(|test| !test.is_secret);
         let is_cargo_test = check.id.kind() == CheckKind::Spec;
-        can_abort && is_public && is_cargo_test && check.verdict == Verdict::Crashed
+        can_abort && is_cargo_test && check.verdict == Verdict::Crashed
     };
 
-    let lacking = checks
-        .iter_mut()
-        .filter(|it| needs_backtrace(it) || may_have_aborted(it));
-    let lacking: Vec<&mut CheckRecord> = lacking.take(MAX_CHECKS).collect();
+    let mut lacking = Vec::from_iter(checks);
+    lacking.retain(|it| needs_backtrace(it) || may_have_aborted(it));
+
+    // Secret tests come last, so that their panics cannot change the report on another check.
+    lacking.sort_by_key(|it| suite.test(&it.id).is_some_and(|test| test.is_secret));
+    lacking.truncate(MAX_CHECKS);
     if lacking.is_empty() {
         return Ok(());
     }

@@ -68,7 +68,7 @@ impl Grader {
         // findings make no mark wrong, and are ignored.
         let scope = Scope::Only(public_tests_and_lints(package));
         let problems = match self.check(package, sources, &scope).await {
-            Ok(results) => problems(without_lints(results)),
+            Ok(results) => problems(hide_secret_tests(without_lints(results), package)),
             Err(RunError::Prepare(PrepareError::Build(BuildError::Checks { text, .. }))) => {
                 vec![format!("the tests do not compile with it:\n{text}")]
             }
@@ -156,6 +156,23 @@ impl Grader {
 fn without_lints(mut results: RunResults) -> RunResults {
     if let RunResults::Graded { checks, .. } = &mut results {
         checks.retain(|check| check.id.kind() != CheckKind::Lint);
+    }
+    results
+}
+
+/// Removes the messages of secret tests from the reference's `results`, since the error of a grading
+/// may reach a student. The command `verify` shows these messages.
+fn hide_secret_tests(mut results: RunResults, package: &Package) -> RunResults {
+    if let RunResults::Graded { checks, .. } = &mut results {
+        for check in checks {
+            if package
+                .suite
+                .test(&check.id)
+                .is_some_and(|test| test.is_secret)
+            {
+                *check = check.to_secret();
+            }
+        }
     }
     results
 }

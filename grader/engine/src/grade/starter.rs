@@ -36,8 +36,11 @@ impl Grader {
         lints: &mut [CheckRecord],
         others: &[CheckRecord],
     ) -> Result<(), RunError> {
-        lints::require_compiled(lints, others);
-        if lints.iter().any(lints::is_checked) && !self.has_progress(package, others).await? {
+        let mut counted = others.to_vec();
+        counted.retain(|record| !package.rubric.is_weightless(&record.id));
+
+        lints::require_compiled(lints, &counted);
+        if lints.iter().any(lints::is_checked) && !self.has_progress(package, &counted).await? {
             lints::withhold(lints, package);
         }
         Ok(())

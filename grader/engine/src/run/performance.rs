@@ -98,7 +98,7 @@ impl Measuring<'_> {
 
         let mut check_runs = Vec::new();
         for budget in budgets {
-            let id = check_id(budget);
+            let id = budget.check_id();
             if let Some(error) = self.compile_error(budget) {
                 check_runs.push(CheckRun::settled(record(
                     id,
@@ -112,13 +112,18 @@ impl Measuring<'_> {
             // limit, which `add_limit` fills in.
             match measured.next() {
                 Some(mut check_run) if check_run.record.id == id => {
-                    add_limit(&mut check_run.record, budget);
+                    add_limit(&mut check_run.record, budget, self.limit(budget));
                     check_runs.push(check_run);
                 }
                 _ => return Err(JudgeError::Incomplete(self.context.kit.judge().to_owned())),
             }
         }
         Ok(check_runs)
+    }
+
+    fn limit(&self, budget: &Budget) -> f64 {
+        let limit = self.context.package.rubric.limit(&budget.check_id());
+        limit.expect("every budget has a limit").number()
     }
 
     /// Returns the compiler error for which the budget's workload was disabled in the submission's
@@ -144,7 +149,10 @@ impl Measuring<'_> {
         let request = Request::Measure {
             candidate: judging::for_judge(&candidate, &self.candidate_scratch, &limits)?,
             baseline: judging::for_judge(&baseline, &self.baseline_scratch, &limits)?,
-            budgets: budgets.iter().copied().map(to_request).collect(),
+            budgets: budgets
+                .iter()
+                .map(|it| to_request(it, self.limit(it)))
+                .collect(),
             timeouts: timeouts(&limits),
             hangs,
         };
@@ -160,7 +168,7 @@ impl Measuring<'_> {
             }
             Err(error) => {
                 // If the submission may have killed the judge, the budgets count as crashed.
-                let ids = budgets.iter().copied().map(check_id);
+                let ids = budgets.iter().copied().map(Budget::check_id);
                 judging::blame_submission(error, sandbox, exercise.starts_programs(), ids)
             }
         }
@@ -186,31 +194,21 @@ impl Measuring<'_> {
     }
 }
 
-fn check_id(budget: &Budget) -> CheckId {
-    CheckId::new(CheckKind::Budget, budget.id.clone())
-}
-
 /// Converts a `budget` from the exercise's settings to the form that is sent to the judge.
-fn to_request(budget: &Budget) -> wire::Budget {
+fn to_request(budget: &Budget, limit: f64) -> wire::Budget {
     let size = budget.size.unwrap_or_default();
     let bound = match budget.kind {
-        BudgetUnit::Time => Bound::Time {
-            size,
-            limit: budget.limit,
-        },
+        BudgetUnit::Time => Bound::Time { size, limit },
         BudgetUnit::Growth => Bound::Growth {
             sizes: budget.sizes.clone(),
-            limit: budget.limit,
+            limit,
         },
         BudgetUnit::Count => Bound::Count {
             size,
-            limit: budget.limit,
-            unit: unit(budget).to_owned(),
+            limit,
+            unit: budget.unit_name().to_owned(),
         },
-        BudgetUnit::Allocations => Bound::Allocations {
-            size,
-            limit: budget.limit,
-        },
+        BudgetUnit::Allocations => Bound::Allocations { size, limit },
     };
 
     wire::Budget {
@@ -274,19 +272,9 @@ fn to_check_run(
 
 /// Adds the budget's unit and limit, which the judge does not report, to the measurement in
 /// `record`.
-fn add_limit(record: &mut CheckRecord, budget: &Budget) {
+fn add_limit(record: &mut CheckRecord, budget: &Budget, limit: f64) {
     if let Some(measurement) = &mut record.measurement {
-        measurement.limit = budget.limit;
-        measurement.unit = unit(budget).to_owned();
-    }
-}
-
-/// Returns the name of the unit in which the scorecard shows the budget's measurement.
-fn unit(budget: &Budget) -> &str {
-    match budget.kind {
-        BudgetUnit::Count => budget.unit.as_deref().unwrap_or("operations"),
-        BudgetUnit::Time => "ratio",
-        BudgetUnit::Growth => "exponent",
-        BudgetUnit::Allocations => "allocations",
+        measurement.limit = limit;
+        measurement.unit = budget.unit_name().to_owned();
     }
 }

@@ -3,6 +3,9 @@
 //! The result comes from the [`harness`] inside the process. The result counts only if it has the
 //! token that the process received at startup, and if the exit status agrees with it. A [`case`]
 //! runs the submission's own program instead, under the same limits.
+//!
+//! The result of a secret test has all details, for the staff. Output for students must come from a
+//! redacted scorecard, or from [`CheckRecord::to_secret`].
 
 use std::cell::Cell;
 use std::ffi::OsString;
@@ -23,14 +26,14 @@ use super::{RunError, RunOptions};
 use moulinette_compile::context::Context;
 use moulinette_compile::rustc::{TestProgram, test_files};
 use moulinette_compile::suite::Tests;
-use moulinette_compile::{harness, prebuilt, reference, units};
+use moulinette_compile::{harness, prebuilt, units};
 use moulinette_course::cases::Case;
 use moulinette_course::suite::Test;
 use moulinette_host::advice;
 use moulinette_host::workdir::{self, Workdir};
-use moulinette_model::ids::{CheckId, CheckKind};
+use moulinette_model::ids::CheckId;
 use moulinette_model::repetition::RepetitionCause;
-use moulinette_model::run_results::{CheckRecord, SECRET_DETAIL};
+use moulinette_model::run_results::CheckRecord;
 use moulinette_model::verdict::Verdict;
 
 mod accept;
@@ -156,7 +159,7 @@ impl Testing<'_> {
     }
 
     /// Runs the public check `id` with the full time limits. Returns the result, and the text that
-    /// the check printed. The text is empty for a secret test.
+    /// the check printed.
     pub(crate) fn run_with_output(&self, id: &CheckId) -> Result<(CheckRun, String), RunError> {
         let (test, program) = match self.find(id) {
             Lookup::Runnable(test, program) => (test, program),
@@ -165,7 +168,6 @@ impl Testing<'_> {
 
         let (execution, check_run) = self.run_once(test, program, self.full_timeouts())?;
         let output = match program {
-            _ if test.is_secret => String::new(),
             Runnable::Libtest(_) => execution.printed(),
             Runnable::Case(..) => case::printed(&execution.outcome),
         };
@@ -190,7 +192,7 @@ impl Testing<'_> {
             Runnable::Case(case, program) => self.run_case(test, case, program, limits)?,
         };
 
-        let check_run = self.classify(test, record, &execution);
+        let check_run = self.classify(record, &execution);
         Ok((execution, check_run))
     }
 
@@ -228,9 +230,7 @@ impl Testing<'_> {
             Ok(program) => program,
             Err(error) => {
                 let mut lookup = self.settled(test, Verdict::NotCompiled, &error.to_string());
-                if let Lookup::Settled(run) = &mut lookup
-                    && !test.is_secret
-                {
+                if let Lookup::Settled(run) = &mut lookup {
                     run.record.reason = self.explain_error_in_work(error).map(Box::new);
                 }
                 return lookup;
@@ -242,19 +242,13 @@ impl Testing<'_> {
         }
     }
 
-    /// Gives `test` this `verdict` without running it. `detail` is the message for the student,
-    /// which is withheld if the test is secret.
+    /// Gives `test` this `verdict` without running it. `detail` is the explanation.
     fn settled(&self, test: &Test, verdict: Verdict, detail: &str) -> Lookup<'_> {
         let cleaned = units::clean(detail, &harness::alias(self.tests.admitted.sources()));
-        let shown = if test.is_secret {
-            SECRET_DETAIL
-        } else {
-            &cleaned
-        };
         Lookup::Settled(Box::new(CheckRun::settled(record(
             test.id.clone(),
             verdict,
-            shown,
+            &cleaned,
         ))))
     }
 
@@ -269,7 +263,7 @@ impl Testing<'_> {
         record.detail = self.without_temporary_names(&record.detail);
 
         // After a timeout or a crash, the amount of output would vary from run to run.
-        if record.verdict == Verdict::Failed && !test.is_secret {
+        if record.verdict == Verdict::Failed {
             let output = self.without_temporary_names(&execution.printed());
             record.printed = printed::excerpt(&output);
             record.reason = self.explain_test(execution, &program.root).map(Box::new);
@@ -284,8 +278,8 @@ impl Testing<'_> {
     /// the host may have caused the verdict, so that the check must be repeated. `execution`
     /// describes the finished process.
     ///
-    /// Also explains a thread that could not be started, and removes the details of a secret test.
-    fn classify(&self, test: &Test, mut record: CheckRecord, execution: &Execution) -> CheckRun {
+    /// Also explains a thread that could not be started.
+    fn classify(&self, mut record: CheckRecord, execution: &Execution) -> CheckRun {
         if record.verdict != Verdict::Passed && execution.was_refused_a_thread() {
             record.was_refused_a_thread = true;
             self.explain_refused_thread(&mut record, execution);
@@ -310,11 +304,6 @@ impl Testing<'_> {
         if execution.is_overdue() || has_lacked_thread {
             check_run.doubt.get_or_insert(RepetitionCause::Unknown);
         }
-
-        // This comes last, because `CheckRun::new` needs the real message to decide on the doubt.
-        if test.is_secret && check_run.record.verdict != Verdict::Passed {
-            self.withhold_details(&mut check_run.record);
-        }
         check_run
     }
 
@@ -334,21 +323,6 @@ impl Testing<'_> {
             "\n{THREAD_REFUSED}: this exercise allows {} threads at once, and {} MiB of memory including their stacks",
             limits.threads, limits.memory_mib
         );
-    }
-
-    /// Removes everything from the `record` of a secret test that could quote the test's source.
-    fn withhold_details(&self, record: &mut CheckRecord) {
-        record.reason = None;
-        record.printed.clear();
-        record.transcript = None;
-
-        // The instructor can run a secret test with cargo to see why the reference fails it, but
-        // not a secret case. So the message of such a case is kept.
-        let is_case_of_reference = record.id.kind() == CheckKind::Case
-            && reference::is_reference(self.context, &self.tests.admitted);
-        if !is_case_of_reference {
-            record.detail = SECRET_DETAIL.to_owned();
-        }
     }
 
     /// Removes from `message` the names of the harness and the working directories, which change

@@ -34,7 +34,8 @@ pub async fn require(
     budgets: &mut [CheckRecord],
 ) -> Result<(), RunError> {
     let checks = &context.package.checks;
-    let results = list_evidence(others, checks);
+    let mut results = list_evidence(others, checks);
+    results.retain(|result| !context.package.rubric.is_weightless(&result.check.id));
 
     for record in budgets {
         let may_earn = matches!(record.verdict, Verdict::Passed | Verdict::Inconclusive);

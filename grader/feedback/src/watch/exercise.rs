@@ -129,7 +129,12 @@ impl<'a> Watched<'a> {
 
         // Partial compilation may have disabled test code that no test runs. If all public checks
         // passed in spite of that, fail one check, because `cargo test` would not compile.
-        run::public::charge_uncompiled(&self.package.suite, &build.programs, &mut checks);
+        run::public::charge_uncompiled(self.package, &build.programs, &mut checks);
+
+        // The new message of that check may quote a secret test.
+        for record in checks.iter_mut().filter(|record| record.is_stand_in) {
+            self.hide_secret(record);
+        }
 
         // The results arrived in any order. Restore the order in which the exercise lists them.
         let listed = &self.package.checks;
@@ -248,9 +253,19 @@ impl<'a> Watched<'a> {
         ids
     }
 
+    /// Reduces the `record` of a secret check to its verdict, since watch mode is for students.
+    fn hide_secret(&self, record: &mut CheckRecord) {
+        let test = self.package.suite.test(&record.id);
+        if test.is_some_and(|test| test.is_secret) {
+            *record = record.to_secret();
+        }
+    }
+
     /// Adds a result to the current run, and shows the result. A check whose stored counterexample
     /// failed already has a result, and is not shown twice.
-    fn record(&self, record: CheckRecord) {
+    fn record(&self, mut record: CheckRecord) {
+        self.hide_secret(&mut record);
+
         let mut current = self.current.borrow_mut();
         match current.iter_mut().find(|replayed| replayed.id == record.id) {
             // The new counterexample is shrunk for the current sources.

@@ -7,9 +7,8 @@ use super::settings::Settings;
 use super::stats::{self, Interval, Z};
 use crate::wire::Status;
 
-/// The number of samples that suffices for a verdict if two conditions hold. The samples take long,
-/// which makes them less noisy, and their values are far from the budget's limit.
-const MIN_LONG_SAMPLES: usize = 5;
+/// The number of samples that suffices for a verdict if they are all far from the budget's limit.
+const MIN_FAR_SAMPLES: usize = 5;
 
 /// The fewest samples that are taken for a budget, however long each sample takes.
 const MIN_SAMPLES: usize = 3;
@@ -91,10 +90,7 @@ impl Sampling {
             return Some((verdict, interval));
         }
 
-        let count = self.samples.len();
-        let effort_if_long = self.settings.long * u32::try_from(count).unwrap_or(u32::MAX);
-        let has_enough_long_samples = count >= MIN_LONG_SAMPLES && self.effort >= effort_if_long;
-        if has_enough_long_samples {
+        if self.samples.len() >= MIN_FAR_SAMPLES {
             self.decide_by_range()
         } else {
             None
@@ -162,21 +158,16 @@ mod tests {
     const QUICK: Duration = Duration::from_millis(1);
 
     #[test]
-    fn a_few_long_samples_decide_early_if_they_lie_far_from_the_limit() {
-        let long = Duration::from_millis(30);
-        assert!(sampling(&[9.0; 4], long).needs_samples());
-        assert!(!sampling(&[9.0; 5], long).needs_samples());
-        assert_eq!(sampling(&[9.0; 5], long).outcome().0, Status::Failed);
-        assert!(sampling(&[9.0; 5], QUICK).needs_samples());
-        assert!(sampling(&[9.0, 9.0, 2.4, 9.0, 9.0], long).needs_samples());
+    fn a_few_samples_decide_early_if_they_lie_far_from_the_limit() {
+        assert_eq!(run(&[9.0], QUICK), (Status::Failed, 5));
+        assert_eq!(run(&[1.0], QUICK), (Status::Passed, 5));
+        assert!(sampling(&[9.0, 9.0, 2.4, 9.0, 9.0], QUICK).needs_samples());
     }
 
     #[test]
-    fn few_samples_decide_nothing_while_there_is_time() {
-        assert!(sampling(&[1.0; 13], QUICK).needs_samples());
-        assert!(!sampling(&[1.0; 14], QUICK).needs_samples());
-        assert_eq!(sampling(&[1.0; 14], QUICK).outcome().0, Status::Passed);
-        assert_eq!(sampling(&[3.0; 14], QUICK).outcome().0, Status::Failed);
+    fn samples_near_the_limit_need_a_confidence_interval() {
+        assert_eq!(run(&[1.6], QUICK), (Status::Passed, 14));
+        assert_eq!(run(&[2.4], QUICK), (Status::Failed, 14));
     }
 
     #[test]

@@ -25,8 +25,6 @@ pub struct Settings {
     pub calibration_runs: usize,
     /// The number of samples that are needed before a confidence interval decides the verdict.
     pub min_samples: usize,
-    /// Mean CPU time per sample above which fewer samples suffice.
-    pub long: Duration,
     /// The number of samples after which an undecided budget is inconclusive.
     pub max_samples: usize,
     /// The total CPU time after which sampling may stop early. A few samples then decide the
@@ -48,7 +46,6 @@ impl Default for Settings {
             max_age: 32,
             calibration_runs: 3,
             min_samples: 14,
-            long: Duration::from_millis(25),
             max_samples: 400,
             effort: Duration::from_millis(1000),
             max_effort: Duration::from_millis(4000),

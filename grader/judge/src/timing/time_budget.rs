@@ -196,7 +196,11 @@ impl Bench {
             }
 
             let has_enough_samples = measurement.pairs.len() >= self.settings.min_samples;
-            measurement.is_cold = may_retry && has_enough_samples && caches.is_cold();
+
+            // Cold caches make slow code look quicker, so an early pass must be checked too.
+            let has_passed = !sampling.needs_samples() && sampling.outcome().0 == Status::Passed;
+            measurement.is_cold =
+                may_retry && (has_enough_samples || has_passed) && caches.is_cold();
         }
         Ok(())
     }

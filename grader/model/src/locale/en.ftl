@@ -38,7 +38,7 @@ not-graded = Not graded: { $names }: { $reason }
 warning = Warning: { $text }
 note = Note: { $text }
 ignored = Ignored (no graded exercise inside): { $names }
-voided = Voided for everyone: { $exercise } { $check }: { $reason }
+voided = Does not count: { $exercise } { $check }: { $reason }
 scale-notice = Marks are out of { $scale }. The points of criteria, caps and deductions are out of 100 per exercise, and are then converted to that scale.
 without-hidden = without the withheld checks
 withheld = The results of hidden checks and secret tests are withheld until { $time }. This mark rescales the other checks to the maximum, and is not final.
@@ -243,6 +243,8 @@ budget-allocations =
         [one] { $count } memory allocation per call
        *[other] { $count } memory allocations per call
     }
+budget-at-size = { $limit } (measured at size { $size })
+budget-at-sizes = { $limit } (growth exponent { $exponent }, measured from size { $first } to { $last })
 budget-count-limit = at most { $count } { $unit }
 budget-count = { $count } { $unit }
 diff-legend = expected -, actual +
@@ -414,6 +416,8 @@ watch-waiting = Waiting for you to save an exercise. Press Ctrl-C to stop.
 ## Statements, list and show
 
 statement-requirements = Requirements
+statement-uncounted = does not count
+statement-cap = Unless all critical checks pass, the exercise earns at most { $cap } of its 100 points.
 statement-by-hand = marked by hand
 cap-row = Maximum unless all critical checks pass
 cap-invariants = The mark is capped at { $cap } if one of these invariants is broken:

@@ -42,7 +42,7 @@ not-graded = Non corrigé : { $names } : { $reason }
 warning = Avertissement : { $text }
 note = Remarque : { $text }
 ignored = Ignoré (ne contient aucun exercice noté) : { $names }
-voided = Vérification annulée pour tous : { $exercise } { $check } : { $reason }
+voided = Ne compte pas : { $exercise } { $check } : { $reason }
 scale-notice = Les notes sont sur { $scale }. Les points des critères, des plafonds et des pénalités sont comptés sur 100 par exercice, puis ramenés à cette échelle.
 without-hidden = sans les vérifications masquées
 withheld = Les résultats des vérifications cachées et des tests secrets sont masqués jusqu'au { $time }. Cette note ramène les autres vérifications au maximum, et n'est pas définitive.
@@ -251,6 +251,8 @@ budget-allocations =
         [one] { $count } allocation de mémoire par appel
        *[other] { $count } allocations de mémoire par appel
     }
+budget-at-size = { $limit } (mesure à la taille { $size })
+budget-at-sizes = { $limit } (exposant de croissance { $exponent }, mesure de la taille { $first } à { $last })
 budget-count-limit = au plus { $count } { $unit }
 budget-count = { $count } { $unit }
 diff-legend = attendu -, obtenu +
@@ -422,6 +424,8 @@ watch-waiting = Enregistrez un exercice pour le vérifier. Ctrl-C pour quitter.
 ## Statements, list and show
 
 statement-requirements = Exigences
+statement-uncounted = ne compte pas
+statement-cap = Si une vérification critique ne passe pas, l'exercice rapporte au plus { $cap } points sur 100.
 statement-by-hand = corrigé à la main
 cap-row = Note maximale si une vérification critique ne passe pas
 cap-invariants = La note est plafonnée à { $cap } si l'un de ces invariants est violé :

@@ -6,7 +6,7 @@ use maud::{Markup, html};
 
 use super::checks::{ExerciseStats, Group};
 use super::layout::{self, column, share, text};
-use super::{ClassPage, Ratio, distribution, drafts, heat_map, uploads};
+use super::{ClassPage, Ratio, distribution, heat_map, uploads};
 use crate::markup::prose;
 use crate::view;
 use moulinette_model::ids::ExerciseId;
@@ -30,8 +30,12 @@ pub(super) fn body(page: &ClassPage, similarity: &str) -> Markup {
         ("concepts", "Concept mastery", concepts(page)),
         ("failures", "Common failures", failures(page)),
     ];
-    if !page.drafts.is_empty() {
-        sections.push(("drafts", "Drafts", drafts::render(&page.drafts)));
+    if !page.uncounted.is_empty() {
+        sections.push((
+            "uncounted",
+            "Checks that do not count",
+            page.uncounted.render(&page.rows),
+        ));
     }
     sections.push(("similarity", "Similarity", similarity));
     layout::sections(&sections)

@@ -33,9 +33,16 @@ impl Scorecard {
             .before_due
             .map(|card| Box::new(card.for_platform(audience)));
 
-        let mut has_secret_checks = false;
         for exercise in &mut self.exercises {
             exercise.redact();
+        }
+        self.without_secrets()
+    }
+
+    /// Reduces each secret check to what a student may see of it.
+    pub fn without_secrets(mut self) -> Self {
+        let mut has_secret_checks = false;
+        for exercise in &mut self.exercises {
             has_secret_checks |= exercise.redact_secret_checks();
         }
         if has_secret_checks {

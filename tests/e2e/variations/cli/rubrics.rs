@@ -40,7 +40,11 @@ fn rubric_check_lists_files_dates_and_worthless_checks() {
     );
     let rubric =
         "exercise = 'ex00'\n[[criterion]]\nid = 'all'\ntitle = 'All'\npoints = 100\nchecks = ['*']
-        weights = { 'spec/test_merge' = 0.001 }";
+        weights = { 'spec/test_merge' = 0.001 }
+        [budget_limits]
+        'budget/compare-growth' = 2
+        'budget/merge-growth' = 2
+        'budget/compare-allocations' = 9";
     for file in ["r/ex00.toml", "r/ex01.toml.txt"] {
         fs::write(root.join(file), rubric).unwrap();
     }

@@ -6,6 +6,7 @@ use super::{Site, broken, source};
 
 const SHEET: &str = "class/hand-marks.csv";
 const RUBRIC: &str = "exercise = 'ex26'
+budget_limits = { 'budget/vector-growth' = 2.5 }
 [penalties]
 missing_docs = { each = 0, cap = 0 }
 [[criterion]]

@@ -1,6 +1,6 @@
 //! Budgets are earned only by working code, and not by remembered answers.
 
-use super::{RUBRIC, course};
+use super::course;
 use crate::support::assert_contains;
 
 const REQUIREMENTS: &str = "[[requirement]]\nid = 'R1'\ntext = 'It is quick.'\n";
@@ -17,6 +17,10 @@ fn remembered_answers_neither_earn_nor_cost_a_budget() {
     let example = course(REQUIREMENTS, &[("src/lib.rs", reference)]);
     let checks = include_str!("budgets/checks.rs.in");
     example.write("course/exercises/lists", &[("checks.rs", checks)]);
+    example.set_limits(
+        "content=1.5 address=1.5 file=1.5 length=4 frequent=4 allocations=20
+        table_time=8 table_allocations=0 parts=20 large_table=8 index=0.5",
+    );
 
     for (count, verdict) in [(SLOW, "failed"), (FAST, "passed")] {
         let library = include_str!("budgets/remembering.rs.in").replace("COUNT", count);
@@ -122,7 +126,7 @@ fn stubs_earn_no_budget_and_unrelated_failures_cost_none() {
     ] {
         settings += &format!(
             "[[budget]]\nid = '{id}'\nrequirement = 'R1'\nworkload = '{id}'\nkind = '{kind}'\n\
-             size = 64\nlimit = 10\n"
+             size = 64\n"
         );
     }
     settings += "unit = 'comparisons'\n";
@@ -132,6 +136,7 @@ fn stubs_earn_no_budget_and_unrelated_failures_cost_none() {
     );
     let files = [("checks.rs", CHECKS), ("workload.rs", WORKLOADS)];
     example.write("course/exercises/lists", &files);
+    let rubric = example.set_limits("sort=10 unique=10 smallest=10 find=10");
 
     let wrong_sum = LIBRARY.replace("values.iter().sum()", "values[0]");
     let wrong_sum_and_pop = wrong_sum.replace("self.0.pop()", "None");
@@ -154,7 +159,46 @@ fn stubs_earn_no_budget_and_unrelated_failures_cost_none() {
     assert_contains(&report, "the measured code fails `spec/reversed`");
 
     // A voided test counts for nobody.
-    let rubric = format!("{RUBRIC}[void]\n'spec/reversed' = 'It is wrong.'\n");
+    let rubric = format!("{rubric}[void]\n'spec/reversed' = 'It is wrong.'\n");
     example.write("course/rubrics", &[("lists.toml", &rubric)]);
     assert_eq!(example.card("student").checks()["budget/sort"].0, "passed");
+}
+
+#[test]
+#[ignore = "builds a judge"]
+fn new_limit_is_previewed_applied_and_taken_back() {
+    let library = |steps: u32| format!("pub fn steps() -> u32 {{ {steps} }}");
+    let example = course(REQUIREMENTS, &[("src/lib.rs", &library(1))]);
+    let checks = "/// R1: it takes few steps.
+        #[budget(count, unit = \"steps\", size = 1)]
+        fn steps() -> u32 { lists::steps() }";
+    example.write("course/exercises/lists", &[("checks.rs", checks)]);
+    example.write("uploads/ada/lists", &[("src/lib.rs", &library(2))]);
+    example.write("uploads/ben/lists", &[("src/lib.rs", &library(7))]);
+    assert_contains(
+        &example.run("rubric check").stderr,
+        "`budget/steps` has no limit",
+    );
+
+    let run = |arguments: &str| example.run(arguments).expect(0).stdout;
+    example.set_limits("steps=5");
+    assert_contains(&run("cohort uploads --output class"), "mean 75.0");
+    let grades = example.text("class/grades.csv");
+
+    example.set_limits("steps=8");
+    assert_contains(&run("show lists"), "at most 8 steps");
+    assert_contains(&run("rubric show"), "at most 8 steps");
+    let preview = run("rescore class");
+    assert_contains(&preview, "Grading 1 upload again");
+    assert_contains(&preview, "50.00 -> 100.00");
+    assert_eq!(example.text("class/grades.csv"), grades);
+
+    let applied = run("rescore class --apply");
+    assert!(!applied.contains("Grading"), "{applied}");
+    assert_contains(&applied, "mean 100.0");
+    assert_contains(&example.text("class/scorecards/ada.json"), "\"limit\":8.0");
+
+    example.set_limits("steps=1");
+    assert_contains(&run("cohort --output class"), "mean 50.0");
+    assert_contains(&run("history class --restore 1"), "mean 75.0");
 }

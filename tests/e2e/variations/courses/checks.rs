@@ -60,6 +60,7 @@ fn with_hidden_checks() -> Example {
     );
     example.write("course/templates/lists", &[("src/lib.rs", STARTER)]);
     write_checks(&example, CHECKS);
+    example.set_limits("unique_seldom_allocates=40");
     example
 }
 
@@ -296,6 +297,7 @@ fn verify_finds_weak_generators_and_rare_panics() {
         }";
     let example = with_hidden_checks();
     write_checks(&example, checks);
+    example.set_limits("");
 
     let verified = example.run("verify");
     let printed = verified.stdout + &verified.stderr;
@@ -320,15 +322,15 @@ fn verify_finds_weak_generators_and_rare_panics() {
 fn each_run_of_a_budget_gets_a_new_input_that_is_not_measured() {
     let budgets = "
         /// R2: it is not quadratic.
-        #[budget(growth = 1.6, sizes = [64, 256, 1024], values = (0..size as u32).rev().collect())]
+        #[budget(growth, sizes = [64, 256, 1024], values = (0..size as u32).rev().collect())]
         fn scales(values: &mut [u32]) -> u32 { lists::sort(values); values[0] }
 
         /// R2: it is quick.
-        #[budget(time = 5, size = 500, values = (0..size as u32).rev().collect())]
+        #[budget(time, size = 500, values = (0..size as u32).rev().collect())]
         fn is_quick(values: &mut Vec<u32>) -> u32 { lists::sort(values); values[0] }
 
         /// R2: it works in place.
-        #[budget(allocations = 0, size = 9, seed = vec![3, 1], values = seed.clone(), (a, b) = (1, 2))]
+        #[budget(allocations, size = 9, seed = vec![3, 1], values = seed.clone(), (a, b) = (1, 2))]
         fn is_in_place(seed: &[u32], mut values: Vec<u32>, a: &u32, b: u32, size: usize) -> usize {
             assert_eq!(values, seed);
             lists::sort(&mut values);
@@ -336,7 +338,7 @@ fn each_run_of_a_budget_gets_a_new_input_that_is_not_measured() {
         }
 
         /// R2: it takes constant time.
-        #[budget(growth = 0.5, sizes = [1000, 10000, 100000], values = vec![1; size])]
+        #[budget(growth, sizes = [1000, 10000, 100000], values = vec![1; size])]
         fn is_too_quick(values: &mut [u32]) -> u32 { lists::sort(&mut values[..2]); values[0] }";
     let reference = "pub fn sort(values: &mut [u32]) { values.sort_unstable() }";
     let test = "#[test]\nfn sorts() { lists::sort(&mut []); }\n";
@@ -345,6 +347,7 @@ fn each_run_of_a_budget_gets_a_new_input_that_is_not_measured() {
         &[("src/lib.rs", reference), ("tests/sort.rs", test)],
     );
     write_checks(&example, budgets);
+    example.set_limits("scales=1.6 is_quick=5 is_in_place=0 is_too_quick=0.5");
 
     // It takes linear time on values that an earlier run has sorted.
     let insertion_sort = "pub fn sort(values: &mut [u32]) {

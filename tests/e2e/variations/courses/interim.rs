@@ -17,6 +17,7 @@ late = { grace_minutes = 0, percent_per_day = 0, max_days = 9, floor = 0, due = 
 ";
 
 const RUBRIC: &str = "exercise = 'lists'
+budget_limits = { 'budget/counting_seldom_allocates' = 4 }
 [[criterion]]\nid = 'tests'\ntitle = 'Tests'\npoints = 80\nchecks = ['*']
 [[criterion]]\nid = 'design'\ntitle = 'Design'\npoints = 20\nmanual = true\n";
 
@@ -28,7 +29,7 @@ const CHECKS: &str = "/// R1: numbers are halved.
 fn numbers_are_halved(number: u32) -> u32 { lists::half(number) }
 
 /// R1: counting does not allocate.
-#[budget(allocations = 4, size = 200, values = (0..size as u32).collect())]
+#[budget(allocations, size = 200, values = (0..size as u32).collect())]
 fn counting_seldom_allocates(values: &[u32]) -> usize { lists::count(values) }
 ";
 

@@ -166,8 +166,11 @@ fn reference_without_a_reliable_answer_gives_no_mark() {
 
     let stderr = course.run("grade student").expect(3).stderr;
 
-    assert!(stderr.contains("output varies"), "{stderr}");
+    assert!(stderr.contains("this test is secret"), "{stderr}");
     assert!(stderr.contains("panicked: no arguments"), "{stderr}");
+
+    let verified = format!("{:?}", course.run("verify lists"));
+    assert!(verified.contains("output varies"), "{verified}");
 }
 
 #[test]
@@ -225,10 +228,6 @@ fn main() {
 }"#;
 
 const IS_FACTOR: &str = r#"
-/// Draft: not compiled with the cases.
-#[check(n = 0..9)]
-fn unfinished(n: u8) -> u8 { missing(n) }
-
 fn is_factor(input: &str, output: &str, _expected: &str) -> Result<(), String> {
     let product = number(input);
     let factor = number(output);

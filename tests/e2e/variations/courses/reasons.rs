@@ -55,10 +55,10 @@ fn any_last(values: &[u8]) -> Option<u8> { lists::last(values) }
 #[check(values = vec(2..5, 200..250))]
 fn any_total(values: &[u8]) -> u32 { lists::total(values) }
 /// R1: the middle is found in place.
-#[budget(allocations = 0, size = 9, values = vec![1; size])]
+#[budget(allocations, size = 9, values = vec![1; size])]
 fn cheap_middle(values: &[u8]) -> u8 { lists::middle(values) }
 /// R1: the list is never copied.
-#[budget(allocations = 0, size = 9, values = vec![1; size])]
+#[budget(allocations, size = 9, values = vec![1; size])]
 fn cheap_length(values: &[u8]) -> usize { lists::length(values) }
 ";
 
@@ -70,6 +70,7 @@ fn failures_have_a_sentence_two_outcomes_and_a_line() {
         &[("src/lib.rs", REFERENCE), ("tests/all.rs", TESTS)],
     );
     example.write("course/exercises/lists", &[("checks.rs", CHECKS)]);
+    example.set_limits("cheap_middle=0 cheap_length=0");
     let graded = example.submit(&[("src/lib.rs", SUBMISSION), ("src/threads.rs", THREADS)]);
 
     let card = graded.0.to_string();

@@ -1,11 +1,11 @@
-//! The sources of secret tests reach no starter, handout, submission or report.
+//! The sources of secret tests reach no starter, handout, submission or student's report.
 
 use std::fs;
 use std::process::Command;
 
 use super::handouts::{handout_command, search, student};
 use super::{Example, Graded, course};
-use crate::support::{finish, names};
+use crate::support::{assert_contains, finish, names};
 
 /// Occurs in the code, strings, comments and data of the secret tests, and nowhere else.
 const SENTINEL: &str = "secret_sentinel";
@@ -96,7 +96,7 @@ fn example() -> Example {
 
 #[test]
 #[ignore = "slow"]
-fn no_output_of_a_grading_quotes_a_secret_test() {
+fn only_output_for_the_staff_quotes_a_secret_test() {
     let example = example();
     let formats = [
         "terminal",
@@ -121,12 +121,43 @@ fn no_output_of_a_grading_quotes_a_secret_test() {
     for (arguments, status) in [
         ("replay out/json student --check compares", 1),
         ("replay out/json student --check counts", 1),
-        ("cohort uploads --output out/class", 0),
+        ("cohort uploads --output class", 0),
         ("init out/work", 0),
         ("show lists", 0),
     ] {
         printed += &format!("{:?}", example.run(arguments).expect(status));
     }
+    printed += &example.text("class/reports/example.html");
+    printed += &example.text("class/grades.csv");
+
+    let card = "class/scorecards/example.json";
+    for (arguments, status) in [
+        (format!("report {card} --format json"), 0),
+        (
+            format!("report {card} --format gradescope --audience instructor"),
+            0,
+        ),
+        (
+            format!("report {card} --format github --audience instructor"),
+            0,
+        ),
+        (
+            format!("replay {card} --check compares --audience student"),
+            1,
+        ),
+    ] {
+        printed += &example.run(&arguments).expect(status).stdout;
+    }
+
+    for for_staff in [
+        format!("explain {card} compares"),
+        format!("explain {card} counts"),
+        format!("replay {card} --check compares"),
+        "replay out/json student --check compares --audience instructor".to_owned(),
+    ] {
+        assert_contains(&example.run(&for_staff).stdout, SENTINEL);
+    }
+
     example.write("out", &[("printed", &printed)]);
     assert_eq!(search(&example, "out", SENTINEL), "");
     assert!(

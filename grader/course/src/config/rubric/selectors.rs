@@ -4,7 +4,7 @@
 //! invariant. If several match one check, the most specific wins. `*` is the least specific, so it
 //! takes the checks that are left, and any that are added later.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use wildmatch::WildMatch;
 
@@ -13,7 +13,6 @@ use crate::config::source::{Source, suggest};
 use moulinette_model::check::CheckInfo;
 use moulinette_model::ids::CheckId;
 use moulinette_model::language::Text;
-use moulinette_model::locale::{self, tr};
 use moulinette_model::points::{NumberError, Weight};
 
 /// The checks of an exercise, as far as its rubric needs to know them.
@@ -227,7 +226,7 @@ impl TryFrom<f64> for CheckWeight {
 /// Returns the weight of each of the `members`, which are the checks of the criterion `table`.
 /// `index` is the criterion's position in the file. `table.weights` maps selectors, such as a
 /// check's ID or `budget/*`, to weights. A check that no selector matches weighs 1. A check of
-/// weight 0 is added to `voided`, and the caller must take it out of the criterion.
+/// weight 0 is added to `weightless`, and the caller must take it out of the criterion.
 ///
 /// Reports to `source`, the file being validated, a selector that matches no member, and a member
 /// whose most specific selectors have different weights.
@@ -236,7 +235,7 @@ pub(super) fn assign_weights(
     table: &CriterionTable,
     members: &[&CheckInfo],
     known: Known<'_>,
-    voided: &mut BTreeMap<CheckId, Text>,
+    weightless: &mut BTreeSet<CheckId>,
     source: &mut Source<'_>,
 ) -> Vec<(CheckId, Weight)> {
     let path = format!("criterion.{index}.weights");
@@ -264,8 +263,7 @@ pub(super) fn assign_weights(
 
         let weight = weights.pop().map_or(Some(Weight::ONE), |weight| weight.0);
         if weight.is_none() {
-            let reason = Text::from_fn(|language| locale::with(language, || tr!("weight-zero")));
-            voided.entry(check.id.clone()).or_insert(reason);
+            weightless.insert(check.id.clone());
         }
         weighted.push((check.id.clone(), weight.unwrap_or_default()));
     }

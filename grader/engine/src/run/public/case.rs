@@ -68,8 +68,7 @@ impl Testing<'_> {
     }
 
     /// Runs the executable `program` on `case` with these time `limits`. Returns the finished
-    /// process, and the result of the check `test`. The result has all details, even if the case
-    /// is secret.
+    /// process, and the result of the check `test`.
     pub(super) fn run_case(
         &self,
         test: &Test,

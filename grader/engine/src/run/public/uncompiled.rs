@@ -7,6 +7,7 @@
 use moulinette_compile::programs::Programs;
 use moulinette_compile::rustc::TestProgram;
 use moulinette_compile::{harness, units};
+use moulinette_course::catalog::Package;
 use moulinette_course::suite::{Suite, Test};
 use moulinette_model::run_results::{CheckRecord, SECRET_DETAIL};
 use moulinette_model::verdict::Verdict;
@@ -15,10 +16,11 @@ use moulinette_model::verdict::Verdict;
 /// one of the `checks` to `NotCompiled`. Partial compilation may have disabled code that no test
 /// runs, and a submission for which `cargo test` fails must not get full marks.
 ///
-/// Stored results must not depend on the rubric, so the check is chosen regardless of its points,
+/// Stored results must not depend on the points, so the check is chosen regardless of its points,
 /// and is flagged as a stand-in. Scoring later moves the verdict to the test with the fewest
 /// points. Otherwise, a submission that really fails a cheaper test would get a higher mark.
-pub fn charge_uncompiled(suite: &Suite, programs: &Programs, checks: &mut [CheckRecord]) {
+pub fn charge_uncompiled(package: &Package, programs: &Programs, checks: &mut [CheckRecord]) {
+    let Package { suite, rubric, .. } = package;
     let Some(tests) = &programs.tests else {
         return;
     };
@@ -28,7 +30,13 @@ pub fn charge_uncompiled(suite: &Suite, programs: &Programs, checks: &mut [Check
         return;
     }
 
-    let have_all_passed = suite.tests.iter().all(|test| has_passed(test, checks));
+    // A test of weight 0 may fail. If it does not compile, the error is its own, and costs nothing.
+    let have_all_passed = suite.tests.iter().all(|test| {
+        if rubric.is_weightless(&test.id) {
+            return !has_verdict(test, Verdict::NotCompiled, checks);
+        }
+        has_verdict(test, Verdict::Passed, checks)
+    });
     if !have_all_passed {
         return;
     }
@@ -45,15 +53,17 @@ pub fn charge_uncompiled(suite: &Suite, programs: &Programs, checks: &mut [Check
         };
 
         // The program's first test takes the failure, or the exercise's first test if the program
-        // has no graded test.
-        let charged = graded_tests(suite, index).next().or(suite.tests.first());
+        // has no graded test. Tests that count come first.
+        let is_weightless = |test: &&Test| rubric.is_weightless(&test.id);
+        let own_test = graded_tests(suite, index).min_by_key(is_weightless);
+        let charged = own_test.or(suite.tests.iter().min_by_key(is_weightless));
         if let Some(test) = charged
             && let Some(check) = checks.iter_mut().find(|check| check.id == test.id)
         {
             check.verdict = Verdict::NotCompiled;
             check.is_stand_in = true;
-            check.detail = if suite.is_secret(&suite.listing.programs[index]) {
-                // The error could quote the source of a secret test.
+            check.detail = if suite.is_secret(&suite.listing.programs[index]) && !test.is_secret {
+                // Students see this message, and the error could quote the source of a secret test.
                 SECRET_DETAIL.to_owned()
             } else {
                 // Remove the generated name of the grader's test harness from the message.
@@ -63,15 +73,17 @@ pub fn charge_uncompiled(suite: &Suite, programs: &Programs, checks: &mut [Check
                     "`cargo test` fails, because code outside the tests does not compile: {error}"
                 )
             };
-            return;
+            if !is_weightless(&test) {
+                return;
+            }
         }
     }
 }
 
-fn has_passed(test: &Test, checks: &[CheckRecord]) -> bool {
+fn has_verdict(test: &Test, verdict: Verdict, checks: &[CheckRecord]) -> bool {
     checks
         .iter()
-        .any(|check| check.id == test.id && check.verdict == Verdict::Passed)
+        .any(|check| check.id == test.id && check.verdict == verdict)
 }
 
 /// Returns the compiler error for which code of the test `program` was disabled, if that error must

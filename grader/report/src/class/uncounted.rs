@@ -1,0 +1,119 @@
+//! The section of the class page on checks that run but do not count: those of weight 0, and voided
+//! checks.
+
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+
+use maud::{Markup, html};
+
+use super::Row;
+use super::layout::text;
+use crate::failures::Failure;
+use crate::{count, view};
+use moulinette_model::ids::{CheckId, ExerciseId};
+use moulinette_model::verdict::Verdict;
+use moulinette_score::scorecard::{ExerciseScore, Scorecard, State};
+
+/// The number of different failures of one check that are shown in full.
+const SHOWN_FAILURES: usize = 5;
+
+/// The results of a class on the checks that do not count.
+#[derive(Debug, Default)]
+pub(super) struct Checks(BTreeMap<(ExerciseId, CheckId), Results>);
+
+/// The results of a class on one check.
+#[derive(Debug, Default)]
+struct Results {
+    /// The reason why the check does not count.
+    reason: String,
+    passed: usize,
+    /// The number of students whose work was not built, or gave the check no verdict.
+    undecided: usize,
+    /// The indices of the rows of the students who fail, by the lines that describe the failure.
+    failures: BTreeMap<Vec<String>, Vec<usize>>,
+}
+
+impl Checks {
+    pub(super) fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    /// Adds the results in `exercise` of the student whose row has the index `row`.
+    pub(super) fn add(&mut self, row: usize, card: &Scorecard, exercise: &ExerciseScore) {
+        for voided in &exercise.voided {
+            let check = &voided.check;
+            let results = self
+                .0
+                .entry((exercise.id.clone(), check.id.clone()))
+                .or_default();
+            results.reason.clone_from(&voided.reason);
+
+            let is_undecided = matches!(check.verdict, Verdict::NotRun | Verdict::Inconclusive);
+            if is_undecided || exercise.state != State::Graded {
+                results.undecided += 1;
+            } else if check.verdict.earns() {
+                results.passed += 1;
+            } else {
+                let lines = view::failure(card, exercise, &Failure::of(check));
+                results.failures.entry(lines).or_default().push(row);
+            }
+        }
+    }
+
+    /// Renders each check with the students who fail it. `rows` are all students of the page.
+    pub(super) fn render(&self, rows: &[Row]) -> Markup {
+        html! {
+            p.faint { "These checks ran, but affect no mark. Compare the failures with the statement before you let a check count." }
+            @for ((exercise, check), results) in &self.0 {
+                details open[!results.failures.is_empty()] {
+                    summary { (exercise) " " code { (text(&check.to_string())) } ": " (results.summarize()) }
+                    p.faint { "Reason: " (text(&results.reason)) }
+                    (results.render_failures(rows))
+                }
+            }
+        }
+    }
+}
+
+impl Results {
+    /// Returns a line such as `failed by 3 of 40 students`.
+    fn summarize(&self) -> String {
+        let failed: usize = self.failures.values().map(Vec::len).sum();
+        let mut line = format!(
+            "failed by {failed} of {}",
+            count(failed + self.passed, "student")
+        );
+        if self.undecided > 0 {
+            line += &format!("; no verdict for {} more", self.undecided);
+        }
+        line
+    }
+
+    /// Renders the groups of students who fail in the same way, largest group first.
+    fn render_failures(&self, rows: &[Row]) -> Markup {
+        let mut groups = Vec::from_iter(&self.failures);
+        groups.sort_by_key(|(_, members)| Reverse(members.len()));
+
+        let (shown, rare) = groups.split_at(groups.len().min(SHOWN_FAILURES));
+        let others = Vec::from_iter(rare.iter().flat_map(|(_, members)| *members).copied());
+        html! {
+            @for (lines, members) in shown {
+                p.members { (count(members.len(), "student")) ": " (links(members, rows)) }
+                pre { @for line in *lines { (line) "\n" } }
+            }
+            @if !others.is_empty() {
+                p.members { "With other failures: " (links(&others, rows)) }
+            }
+        }
+    }
+}
+
+fn links(members: &[usize], rows: &[Row]) -> Markup {
+    html! {
+        @for (at, &member) in members.iter().enumerate() {
+            @let student = &rows[member].student;
+            @if at > 0 { " · " }
+            a href=(student.report) { (text(&student.name)) }
+        }
+    }
+}
