@@ -14,12 +14,13 @@ use crate::reference::is_reference;
 use crate::rustc::{BuildError, Builder};
 use moulinette_course::lints;
 use moulinette_model::ids::CheckId;
-use moulinette_model::lint::{Lint, LintFinding, Tool};
+use moulinette_model::lint::{Lint, LintFinding, Tool, UNTOUCHED};
 use moulinette_model::locale::msg;
 use moulinette_model::verdict::Verdict;
 use moulinette_submission::policy::Admitted;
 
 mod alignment;
+mod bans;
 mod builds;
 mod callers;
 mod clippy;
@@ -171,7 +172,8 @@ fn find_compiled_files<'a>(
 impl<'a> Linter<'a> {
     fn run_lint(&self, lint: &Lint) -> Result<Linted, Stop> {
         let scope = self.scope_of(lint)?;
-        if !scope.has_work(&self.code) {
+        let has_work = scope.has_work(&self.code);
+        if !has_work && !lint.include_starter {
             return Ok(self.untouched(lint));
         }
 
@@ -183,7 +185,12 @@ impl<'a> Linter<'a> {
             self.find_forbidden(lint, &scope)?
         };
 
-        if findings.is_empty() {
+        if !has_work {
+            // Otherwise, rewriting none of the starter would avoid a cap that rewriting half gets.
+            let mut linted = self.untouched(lint);
+            linted.findings.extend(fail(lint, findings).findings);
+            Ok(linted)
+        } else if findings.is_empty() {
             Ok(Linted::new(lint, Verdict::Passed))
         } else {
             Ok(fail(lint, findings))
@@ -231,7 +238,7 @@ impl<'a> Linter<'a> {
         let entry = self.admitted.targets().entry.as_deref().unwrap_or_default();
         let finding = self
             .code
-            .finding(entry, &(0..0), "untouched", msg!("lint-untouched"));
+            .finding(entry, &(0..0), UNTOUCHED, msg!("lint-untouched"));
         Linted {
             findings: vec![finding],
             ..Linted::new(lint, Verdict::NotRun)

@@ -203,6 +203,21 @@ pub fn disallow(settings: &str, paths: &[String]) -> String {
     table.to_string()
 }
 
+/// Returns the paths that the clippy.toml `settings` lists for clippy's lint `name`. Returns `None`
+/// if that lint is not among the [`DISALLOWING_LINTS`].
+pub fn listed_paths(settings: &str, name: &str) -> Option<Vec<String>> {
+    let name = clippy_name(name);
+    if !DISALLOWING_LINTS.contains(&name.as_str()) {
+        return None;
+    }
+
+    let table: Table = settings.parse().unwrap_or_default();
+    let list = table.get(&name.replace('_', "-")).and_then(Value::as_array);
+    let entries = list.into_iter().flatten();
+    let paths = entries.filter_map(|entry| entry.get("path").unwrap_or(entry).as_str());
+    Some(paths.map(str::to_owned).collect())
+}
+
 /// Replaces a leading `crate::` in a forbidden `path` with `crate_name`, since clippy needs the
 /// name.
 pub fn absolute_path(path: &str, crate_name: &str) -> String {

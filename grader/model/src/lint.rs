@@ -12,6 +12,9 @@ use super::message::Message;
 /// The keywords that a lint can forbid.
 pub const LOOP_KEYWORDS: [&str; 3] = ["for", "while", "loop"];
 
+/// The `rule` of a finding which only says that the student has no work for the lint to reward.
+pub const UNTOUCHED: &str = "untouched";
+
 /// A check of the code's style. It has exactly one of `clippy`, `rustfmt` and `forbid`.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[schemars(deny_unknown_fields)]

@@ -170,9 +170,9 @@ impl<'c> Failure<'c> {
         is_todo(self.first())
     }
 
-    /// Returns whether one of the checks is critical.
+    /// Returns whether one of the checks caps the points.
     fn is_critical(&self) -> bool {
-        self.checks.iter().any(|check| check.critical)
+        self.checks.iter().any(|check| check.triggers_cap())
     }
 
     /// Returns whether the checks were inconclusive.

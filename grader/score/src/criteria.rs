@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use crate::count;
-use crate::scorecard::{CheckScore, Score};
+use crate::scorecard::{CheckScore, Score, triggers_cap};
 use moulinette_model::adjustment::HandMark;
 use moulinette_model::exact::Exact;
 use moulinette_model::ids::{CheckId, CriterionId};
@@ -23,7 +23,7 @@ pub(crate) struct Marked {
 /// The hand marks of one exercise, or `None` while they are awaited.
 pub(crate) type Hand<'a> = Option<&'a BTreeMap<CriterionId, HandMark>>;
 
-/// The number of findings of each lint that has failed.
+/// The number of findings of each lint that has any.
 pub(crate) type FindingCounts = BTreeMap<CheckId, u32>;
 
 /// Counts the findings of the lints among `checks`.
@@ -31,8 +31,7 @@ pub(crate) fn count_findings(checks: &[CheckScore]) -> FindingCounts {
     let mut counts = FindingCounts::new();
     for check in checks {
         // A lint with too many findings has kept the first ones.
-        let was_run = matches!(check.verdict, Verdict::Failed | Verdict::Exhausted);
-        if was_run && !check.findings.is_empty() {
+        if check.has_findings() {
             counts.insert(check.id.clone(), count(check.findings.iter()));
         }
     }
@@ -120,7 +119,10 @@ fn deduct_findings(
     // `each` is in the points of the rubric file. `Rubric::new` has set `factor`, which scales such
     // points so that the exercise is worth 100.
     let price = criterion.factor.times(&each.into());
-    let cost_of = |id: &CheckId| price.times(&findings.get(id).copied().unwrap_or(0).into());
+    let cost_of = |id: &CheckId| match findings.get(id) {
+        Some(&count) if verdict_of(id) != Verdict::NotRun => price.times(&count.into()),
+        _ => Exact::ZERO,
+    };
 
     // A lint's share is its part of the criterion's points, by weight. `share` returns the exact
     // sum of the shares of the lints that have examined the code. `less` subtracts, and stops at
@@ -222,7 +224,8 @@ pub(crate) fn points_before_penalties(
     let is_capped = critical
         .checks
         .iter()
-        .any(|id| !rubric.voided().contains_key(id) && !verdict_of(id).earns());
+        .filter(|id| !rubric.voided().contains_key(id))
+        .any(|id| triggers_cap(id, verdict_of(id), findings.contains_key(id)));
     if is_capped {
         total.min(critical.cap.into())
     } else {

@@ -254,12 +254,11 @@ fn best_case(
 }
 
 /// Returns the cap on the exercise, if a critical check did not pass and the `uncapped` points
-/// exceed `limit`. A check that did not compile or run triggers the cap too, so removing faulty
-/// code does not help.
+/// exceed `limit`.
 fn critical_cap(checks: &[CheckScore], uncapped: &Exact, limit: Points) -> Option<CapScore> {
     let mut failed = Vec::new();
     for check in checks {
-        if check.critical && !check.verdict.earns() {
+        if check.triggers_cap() {
             failed.push(check.id.clone());
         }
     }

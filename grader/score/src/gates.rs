@@ -45,7 +45,7 @@ pub fn fail_on_critical<'r>(
         let rubric = rubric_of(&exercise.id);
         for check in &rubric.critical().checks {
             if !rubric.voided().contains_key(check) {
-                parts.push(require_pass(exercise, check));
+                parts.push(require_no_cap(exercise, check));
             }
         }
     }
@@ -79,6 +79,16 @@ fn reaches(mark: Points, at_most: Option<Points>, threshold: Points) -> GateOutc
     } else {
         GateOutcome::Failed
     }
+}
+
+/// Returns the outcome of the critical check `id`. In graded work, a lint fails only by a finding.
+fn require_no_cap<'a>(exercise: &'a ExerciseScore, id: &'a CheckId) -> Part<'a> {
+    let mut part = require_pass(exercise, id);
+    let check = exercise.checks.iter().find(|check| check.id == *id);
+    if exercise.state == State::Graded && check.is_some_and(|it| !it.triggers_cap()) {
+        part.outcome = GateOutcome::Met;
+    }
+    part
 }
 
 /// Returns the outcome of requiring the check `id` of `exercise` to pass.

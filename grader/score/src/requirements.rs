@@ -79,7 +79,7 @@ pub(crate) fn list_invariants(exercise: &Exercise, checks: &[CheckScore]) -> Vec
     for invariant in &exercise.invariants {
         let mut open = Vec::new();
         for check in checks {
-            if check.critical && !check.verdict.earns() && invariant.checks.contains(&check.id) {
+            if check.triggers_cap() && invariant.checks.contains(&check.id) {
                 open.push(check.id.clone());
             }
         }

@@ -26,11 +26,13 @@ use moulinette_model::run_results::{CompileError, Counterexample};
 use moulinette_model::scale::Scale;
 use moulinette_model::verdict::{Finding, FindingKind, Resource, Verdict};
 
+mod critical;
 mod redaction;
 mod secret;
 mod timing;
 mod translation;
 
+pub(crate) use critical::triggers_cap;
 pub use timing::{CheckTiming, ExerciseTiming, Timing};
 
 /// The version of the scorecard's format. A reader refuses any other version.
@@ -563,7 +565,7 @@ impl ExerciseScore {
 
     /// Returns whether the cap applies only because critical checks were inconclusive.
     pub fn is_cap_undecided(&self) -> bool {
-        let mut open = self.open().filter(|check| check.critical);
+        let mut open = self.open().filter(|check| check.triggers_cap());
         self.cap.is_some() && open.all(|check| check.verdict == Verdict::Inconclusive)
     }
 
@@ -576,7 +578,7 @@ impl ExerciseScore {
 
     /// Returns whether a critical check did not pass, even if the points are below the cap anyway.
     pub fn failed_critical(&self) -> bool {
-        self.cap.is_some() || self.open().any(|check| check.critical)
+        self.cap.is_some() || self.open().any(CheckScore::triggers_cap)
     }
 
     /// Returns the number of passed checks.

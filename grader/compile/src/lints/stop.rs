@@ -47,8 +47,10 @@ impl Stop {
     /// although the control passed, so the host is not at fault.
     pub(super) fn of_tool(failure: &Outcome) -> Self {
         let (verdict, resource) = match failure.termination {
-            Termination::TimedOut(_) => (Verdict::TimedOut, None),
-            Termination::Exhausted(resource) => (Verdict::Exhausted, Some(resource)),
+            // The tool has more findings than can be read.
+            Termination::Exhausted(Resource::Output) => {
+                (Verdict::Exhausted, Some(Resource::Output))
+            }
             // The code compiles, so this may be a fault of the tool.
             _ => (Verdict::Inconclusive, None),
         };

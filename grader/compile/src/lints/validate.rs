@@ -5,6 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
+use super::bans::Unusable;
 use super::builds::Place;
 use super::copy::Attributes;
 use super::names::Names;
@@ -75,6 +76,9 @@ impl Linter<'_> {
             }
             problems.extend(self.validate_clippy_settings()?);
             problems.extend(self.validate_paths()?);
+            for lint in self.lints {
+                problems.extend(self.validate_disallowed(lint)?);
+            }
         }
         if tools.contains(&Tool::Rustfmt) {
             problems.extend(self.validate_rustfmt_settings()?);
@@ -213,47 +217,78 @@ impl Linter<'_> {
         problems
     }
 
-    /// Returns a problem for each Rust path that the lints forbid, but that names no function,
-    /// type or macro.
+    /// Returns a problem for each Rust path that the lints forbid, but whose uses clippy would miss.
     fn validate_paths(&self) -> Result<Vec<Diagnostic>, BuildError> {
-        // Clippy needs a separate run for each first segment of the paths, such as `std`.
-        let mut paths_by_root: BTreeMap<String, Vec<String>> = BTreeMap::new();
-        for path in self.forbidden_paths() {
-            let root = path.split("::").next().unwrap_or_default().to_owned();
-            paths_by_root.entry(root).or_default().push(path);
-        }
-
-        let mut unknown = Vec::new();
-        for (root, paths) in paths_by_root {
-            unknown.extend(self.find_unknown(&root, paths)?);
-        }
+        let unusable = self.find_unusable(self.forbidden_paths())?;
 
         let mut problems = Vec::new();
         for lint in self.lints {
             for (index, path) in lint.forbid.iter().enumerate() {
-                if unknown.contains(&lints::absolute_path(path, &self.builder.suite.crate_name)) {
-                    let id = self.builder.exercise;
-                    let message =
-                        format!("`{path}` names no function, method, type or macro in {id}");
-                    let remedy = "write its full path, as in `std::vec::Vec::push`, `std::iter::Iterator::sum`, `std::println` or `slice::sort`";
+                let absolute = lints::absolute_path(path, &self.builder.suite.crate_name);
+                if let Some(reason) = unusable.get(&absolute) {
+                    let (message, remedy) = reason.describe(path, self.builder.exercise.as_str());
                     let key = format!("forbid.{index}");
-                    problems.push(self.setting(lint).problem(&key, &message, remedy));
+                    problems.push(self.setting(lint).problem(&key, &message, &remedy));
                 }
             }
         }
         Ok(problems)
     }
 
-    /// Returns the `paths` that name no function, type or macro. Every path must start with the
-    /// segment `root`.
+    /// Returns the problems of a `lint` that forbids the items of a list in `clippy.toml`, by
+    /// naming a lint such as `disallowed_methods`.
+    fn validate_disallowed(&self, lint: &Lint) -> Result<Vec<Diagnostic>, BuildError> {
+        let mut problems = Vec::new();
+        for (index, name) in lint.clippy.iter().enumerate() {
+            let Some(paths) = lints::listed_paths(&self.settings(Tool::Clippy), name) else {
+                continue;
+            };
+            let key = format!("clippy.{index}");
+
+            if paths.is_empty() {
+                let message = format!("`{name}` can find nothing without a list in clippy.toml");
+                let remedy = "list the items in the key `forbid` of a lint";
+                problems.push(self.setting(lint).problem(&key, &message, remedy));
+            }
+            for (path, reason) in self.find_unusable(paths)? {
+                let (message, remedy) = reason.describe(&path, self.builder.exercise.as_str());
+                let message = format!("in clippy.toml, {message}");
+                problems.push(self.setting(lint).problem(&key, &message, &remedy));
+            }
+        }
+        Ok(problems)
+    }
+
+    /// Returns the absolute `paths` that cannot be forbidden, each with the reason.
+    fn find_unusable(&self, paths: Vec<String>) -> Result<BTreeMap<String, Unusable>, BuildError> {
+        // Clippy needs a separate run for each first segment of the paths, such as `std`.
+        let mut paths_by_root: BTreeMap<String, Vec<String>> = BTreeMap::new();
+        for path in BTreeSet::from_iter(paths) {
+            let root = path.split("::").next().unwrap_or_default().to_owned();
+            paths_by_root.entry(root).or_default().push(path);
+        }
+
+        let mut unusable = BTreeMap::new();
+        for (root, paths) in paths_by_root {
+            unusable.extend(self.find_unusable_below(&root, paths)?);
+        }
+        Ok(unusable)
+    }
+
+    /// Does the work of [`Self::find_unusable`] for `paths` that start with the segment `root`.
     ///
-    /// Clippy has a list of disallowed items for each of these three kinds, and warns about an
+    /// Clippy has a list of disallowed items for functions, types and macros, and warns about an
     /// entry that is not of that kind. Every path is put into all lists, so an unknown path gets
     /// three warnings.
-    fn find_unknown(&self, root: &str, mut paths: Vec<String>) -> Result<Vec<String>, BuildError> {
+    fn find_unusable_below(
+        &self,
+        root: &str,
+        mut paths: Vec<String>,
+    ) -> Result<Vec<(String, Unusable)>, BuildError> {
         // Add a path that is known not to exist, to see whether clippy reports unknown paths at
-        // all. This path is returned too, and the caller ignores it.
-        paths.push(format!("{root}::{ABSENT_ITEM}"));
+        // all.
+        let absent = format!("{root}::{ABSENT_ITEM}");
+        paths.push(absent.clone());
 
         // Write a `clippy.toml` with one path per line. Lines count from 1, so index 0 is unused.
         let mut settings = String::new();
@@ -271,31 +306,32 @@ impl Linter<'_> {
 
         // `resolve_paths` runs clippy with these settings. A warning about a path points to the
         // path's line in `clippy.toml`.
-        let mut reported_lines = BTreeSet::new();
+        let mut warning_by_line = BTreeMap::new();
         for message in self.resolve_paths(root, settings)? {
             if let Some(span) = message.spans.first()
                 && span.file.ends_with(Tool::Clippy.settings_file())
             {
-                reported_lines.insert(span.line as usize);
+                warning_by_line.insert(span.line as usize, message.text.clone());
             }
         }
-        let is_unknown = |path: &String| {
-            let lines = reported_lines.iter();
-            let reports = lines.filter(|line| path_by_line.get(**line) == Some(&Some(path)));
-            reports.count() == DISALLOWING_LINTS.len()
+        let classify = |path: &String| {
+            let mut warnings = warning_by_line.clone();
+            warnings.retain(|line, _| path_by_line.get(*line) == Some(&Some(path)));
+            Unusable::of(path, &Vec::from_iter(warnings.into_values()))
         };
 
         // If clippy misses even the absent item, it has resolved nothing below `root`, so all paths
         // count as unknown.
-        let has_resolved_root = paths.last().is_some_and(is_unknown);
-        if !has_resolved_root {
-            return Ok(paths);
+        let has_resolved_root = classify(&absent).is_some();
+        let mut unusable = Vec::new();
+        for path in paths.iter().filter(|path| **path != absent) {
+            if !has_resolved_root {
+                unusable.push((path.clone(), Unusable::Unknown));
+            } else if let Some(reason) = classify(path) {
+                unusable.push((path.clone(), reason));
+            }
         }
-        Ok(paths
-            .iter()
-            .filter(|path| is_unknown(path))
-            .cloned()
-            .collect())
+        Ok(unusable)
     }
 
     /// Runs clippy, and returns its messages, which show whether the forbidden paths exist.

@@ -17,7 +17,7 @@ use moulinette_compile::context::PrepareError;
 use moulinette_compile::rustc::BuildError;
 use moulinette_compile::{lints, reference};
 use moulinette_course::catalog::Package;
-use moulinette_course::lints::settings_path;
+use moulinette_course::lints::{DISALLOWING_LINTS, clippy_name, settings_path};
 use moulinette_host::{isolation, permissions};
 use moulinette_model::ids::{CheckId, CheckKind};
 use moulinette_model::lint::{Lint, Tool};
@@ -106,7 +106,10 @@ impl Grader {
             .lints()
             .any(|lint| lint.forbidden_paths().next().is_some() || !lint.functions.is_empty());
 
-        if (has_settings || names_items) && !self.is_reference_checked(package) {
+        let mut clippy_names = package.lints().flat_map(|lint| &lint.clippy);
+        let needs_list = clippy_names.any(|it| DISALLOWING_LINTS.contains(&&*clippy_name(it)));
+
+        if (has_settings || names_items || needs_list) && !self.is_reference_checked(package) {
             let scope = Scope::Only(package.lints().map(Lint::check_id).collect());
             let sources = reference::sources(course, package);
             self.check(package, sources, &scope).await?;

@@ -9,7 +9,7 @@ use moulinette_compile::lints::{self, Linted};
 use moulinette_compile::programs::Programs;
 use moulinette_course::catalog::Package;
 use moulinette_host::scheduler::Stage;
-use moulinette_model::lint::{Lint, LintFinding};
+use moulinette_model::lint::{Lint, LintFinding, UNTOUCHED};
 use moulinette_model::locale::msg;
 use moulinette_model::reason::Reason;
 use moulinette_model::run_results::CheckRecord;
@@ -85,19 +85,23 @@ pub(crate) fn withhold(lints: &mut [CheckRecord], package: &Package) {
         column: 1,
         end_line: 1,
         end_column: 1,
-        rule: "untouched".to_owned(),
+        rule: UNTOUCHED.to_owned(),
         message: msg!("lint-no-progress"),
         help: String::new(),
         suggestion: Vec::new(),
     };
 
     for lint in lints.iter_mut().filter(|lint| is_checked(lint)) {
+        // The lint keeps its own findings, which decide whether it caps the points.
+        let mut findings = vec![finding.clone()];
+        findings.append(&mut lint.findings);
+
         let linted = Linted {
             id: lint.id.clone(),
             verdict: Verdict::NotRun,
             detail: String::new(),
             resource: None,
-            findings: vec![finding.clone()],
+            findings,
         };
         *lint = to_record(linted, lint.wall_ms);
     }

@@ -63,7 +63,7 @@ impl<'c> Ranking<'c> {
         // that a check's outcome can be about. A counterexample may also fail because of another
         // requirement's function, if it calls that function (`is_called_by`).
         let mut critical_requirements = Vec::new();
-        for check in exercise.open().filter(|check| check.critical) {
+        for check in exercise.open().filter(|check| check.triggers_cap()) {
             critical_requirements.extend(candidates(exercise, check));
             for requirement in &exercise.requirements {
                 if is_called_by(requirement, check) {

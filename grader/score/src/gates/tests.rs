@@ -90,3 +90,30 @@ fn only_checks_that_passed_before_can_regress() {
     assert_eq!(baseline(&missing, &before).causes[0].checks.len(), 3);
     assert_eq!(baseline(&card(&[]), &before).outcome, NotApplicable);
 }
+
+#[test]
+fn critical_lint_spares_unfinished_work() {
+    let checks = ["lint/ban", "spec/b", "spec/c", "spec/d"];
+    let mut subject = subject("ex00", vec![criterion("all", 100.0, &checks)]);
+    let mut critical = subject.rubric.critical().clone();
+    critical.checks.insert(check_id("lint/ban"));
+    subject.rubric = subject.rubric.with_critical(critical);
+
+    for (verdict, points, outcome) in [
+        (Verdict::NotRun, 75.0, Met),
+        (Verdict::NotCompiled, 75.0, Met),
+        (Verdict::Failed, 60.0, Failed),
+    ] {
+        // An inconclusive test makes the upper bound a calculation of its own.
+        for other in [Verdict::Passed, Verdict::Inconclusive] {
+            let except = [("lint/ban", verdict), ("spec/b", other)];
+            let card = card(&[subject.graded(Verdict::Passed, &except, Vec::new())]);
+
+            assert_eq!(card.exercises[0].upper_bound().number(), points);
+            assert_eq!(
+                fail_on_critical(&card, |_| &subject.rubric).outcome,
+                outcome
+            );
+        }
+    }
+}

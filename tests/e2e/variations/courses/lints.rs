@@ -353,6 +353,8 @@ fn names_of_nothing_are_errors_of_the_course() {
         { id = 'a', forbid = ['slice::sorte', 'Vec::push', 'std::mem::swop', 'std::mem', 'f64', 'str::len'] },
         { id = 'b', clippy = ['all', 'unwrap_use', 'cargo'], functions = ['smalest'] },
         { id = 'c', rustfmt = true },
+        { id = 'd', forbid = ['std::iter::Iterator', 'std::clone::Clone', 'std::ops::Mul::mul', 'u32::MAX'] },
+        { id = 'e', clippy = ['disallowed_types'] },
     ]";
     let Some(course) = with_lints(lints) else {
         return;
@@ -381,6 +383,11 @@ fn names_of_nothing_are_errors_of_the_course() {
         "`Vec::push` names no",
         "`std::mem::swop` names no",
         "`std::mem` names no",
+        "`u32::MAX` names no",
+        "`std::iter::Iterator` is a trait",
+        "`std::clone::Clone` is a trait",
+        "calls `std::ops::Mul::mul` implicitly",
+        "`disallowed_types` can find nothing",
         "did you mean `unwrap_used`?",
         "the group `cargo`",
         "did you mean `smallest`?",

@@ -1,0 +1,95 @@
+//! The reasons why a path cannot be forbidden: clippy would miss the usual uses of its item.
+
+use moulinette_course::lints::DISALLOWING_LINTS;
+
+/// The traits outside `std::ops` whose methods the language calls, and those methods.
+const IMPLICIT_METHODS: [(&str, &[&str]); 2] = [
+    ("PartialEq", &["eq", "ne"]),
+    ("PartialOrd", &["lt", "le", "gt", "ge"]),
+];
+
+/// The reason why a ban would not do what the statement says.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Unusable {
+    /// The path names nothing that clippy can forbid.
+    Unknown,
+    /// Clippy finds the name of a trait, but no calls of its methods.
+    Trait,
+    /// Clippy finds `a.mul(b)`, but not `a * b`.
+    Operator,
+}
+
+impl Unusable {
+    /// Returns the reason why `path` cannot be forbidden, if there is one. `warnings` has clippy's
+    /// message for each of its lists of disallowed items in which the path is out of place.
+    pub(super) fn of(path: &str, warnings: &[String]) -> Option<Self> {
+        let is_a = |kind: &str| warnings.iter().any(|text| text.ends_with(kind));
+        // A derive macro that is also accepted as a type has a trait of the same name.
+        let is_derivable = is_a("a derive macro") && warnings.len() == 1;
+
+        if warnings.len() == DISALLOWING_LINTS.len() || is_a("an associated type") {
+            Some(Self::Unknown)
+        } else if is_a("a trait") || is_derivable {
+            Some(Self::Trait)
+        } else {
+            is_operator(path).then_some(Self::Operator)
+        }
+    }
+
+    /// Returns the problem with `path` in the exercise `id`, and the remedy.
+    pub(super) fn describe(self, path: &str, id: &str) -> (String, String) {
+        match self {
+            Self::Unknown => (
+                format!("`{path}` names no function, method, type or macro in {id}"),
+                "write its full path, as in `std::vec::Vec::push`, `std::iter::Iterator::sum`, \
+                 `std::println` or `slice::sort`"
+                    .to_owned(),
+            ),
+            Self::Trait => (
+                format!("`{path}` is a trait, and calls of its methods would not be found"),
+                format!("list each method, as `{path}::METHOD`; operators cannot be forbidden"),
+            ),
+            Self::Operator => (
+                format!("Rust calls `{path}` implicitly, and such calls would not be found"),
+                "remove it; clippy has lints for some operators, such as `indexing_slicing` and \
+                 `arithmetic_side_effects`"
+                    .to_owned(),
+            ),
+        }
+    }
+}
+
+/// Returns whether `path` is a method of the standard library that code calls without naming it.
+fn is_operator(path: &str) -> bool {
+    let segments = Vec::from_iter(path.split("::"));
+    let ["std" | "core", module, .., owner, method] = segments[..] else {
+        return false;
+    };
+
+    // The method of an operator has the name of its trait, as in `AddAssign::add_assign`.
+    let is_named_after_trait = owner.eq_ignore_ascii_case(&method.replace('_', ""));
+    let is_call = ["Fn", "FnMut", "FnOnce"].contains(&owner);
+    let mut others = IMPLICIT_METHODS.iter();
+    (module == "ops" && (is_named_after_trait || is_call))
+        || others.any(|(name, methods)| *name == owner && methods.contains(&method))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::is_operator;
+
+    #[test]
+    fn operators_are_told_from_ordinary_methods() {
+        for (path, expected) in [
+            ("core::ops::BitXorAssign::bitxor_assign", true),
+            ("std::ops::Drop::drop", true),
+            ("std::cmp::PartialOrd::lt", true),
+            ("std::cmp::PartialOrd::partial_cmp", false),
+            ("std::ops::Range::contains", false),
+            ("std::clone::Clone::clone", false),
+            ("lab::ops::Add::add", false),
+        ] {
+            assert_eq!(is_operator(path), expected, "{path}");
+        }
+    }
+}
