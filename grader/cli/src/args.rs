@@ -5,8 +5,8 @@ use std::path::PathBuf;
 use clap::{CommandFactory, Parser, Subcommand};
 
 use crate::{
-    Common, cohort, explain, grade, handout, help, history, init, kit, mark, new, output, replay,
-    report, rescore, rubric, sample, schema, selection, session, similarity, sync, term, verify,
+    Common, catalog, cohort, explain, grade, handout, help, history, init, kit, mark, new, output,
+    replay, report, rescore, rubric, sample, schema, session, similarity, sync, term, verify,
     watch,
 };
 
@@ -53,9 +53,9 @@ pub(crate) enum Command {
     Verify(verify::VerifyArgs),
     /// List the exercises and their concepts
     List,
-    /// Show an exercise: statement, requirements, checks
+    /// Show the statement of an exercise
     #[command(mut_arg("positional", |arg| arg.help("The exercises, such as ex07")))]
-    Show(selection::Named),
+    Show(catalog::ShowArgs),
     /// Read, comment on and mark the code of a graded class in a browser
     Mark(mark::MarkArgs),
     /// Recompute the marks of a class after editing rubrics or adjustments

@@ -1,6 +1,8 @@
 //! `moulinette list` and `moulinette show`: describe the exercises and assignments.
 
-use super::{CliError, Common, Exit, output, selection, session};
+use clap::Args;
+
+use super::{CliError, Common, Exit, output, report, selection, session};
 use moulinette_authoring::statement;
 use moulinette_course::Course;
 use moulinette_course::catalog::{Catalog, Package};
@@ -9,9 +11,20 @@ use moulinette_model::check::CheckInfo;
 use moulinette_model::concepts::Concepts;
 use moulinette_model::dates;
 use moulinette_model::exercise::{Exercise, Module, Requirement};
-use moulinette_model::ids::{CheckKind, ExerciseId};
+use moulinette_model::ids::CheckKind;
 use moulinette_model::locale::{self, tr};
 use moulinette_model::rules::{Assignment, CourseRules};
+use moulinette_report::{Options, document};
+
+/// The arguments of `moulinette show`.
+#[derive(Debug, Args)]
+pub struct ShowArgs {
+    #[command(flatten)]
+    named: selection::Named,
+    /// Also list the checks of each requirement
+    #[arg(long)]
+    checks: bool,
+}
 
 /// Runs the command `list`: prints the ID, title, summary, numbers of checks and topics of each
 /// exercise, and then the assignments. A topic is a group of concepts of the syllabus.
@@ -183,7 +196,8 @@ fn join_or_none(names: &[&str]) -> String {
 }
 
 /// Shows the named exercises, or those of the selected assignment.
-pub(super) fn show(named: &[ExerciseId], common: &Common) -> Result<Exit, CliError> {
+pub(super) fn show(args: &ShowArgs, common: &Common) -> Result<Exit, CliError> {
+    let named = &args.named.ids();
     if named.is_empty() && common.assignment.is_none() {
         return Err(CliError::Usage(format!(
             "name one of the exercises of `{}`, or pass `--assignment`",
@@ -192,36 +206,58 @@ pub(super) fn show(named: &[ExerciseId], common: &Common) -> Result<Exit, CliErr
     }
     let course = session::course(common)?;
     let catalog = selection::catalog(&course, named, common)?;
-    let texts = catalog
-        .packages
-        .values()
-        .map(|package| describe(&course, package, &catalog.rules.concepts));
-    output::print(&texts.collect::<Vec<_>>().join("\n"))?;
+
+    let mut texts = Vec::new();
+    for (id, package) in &catalog.packages {
+        texts.push(render_statement(&course, package));
+        if args.checks {
+            texts.push(render(&list_checks(package, &catalog.rules.concepts)));
+        } else {
+            let command = advise!("show {} --checks", id);
+            texts.push(tr!("checks-on-request", command = command) + "\n");
+        }
+    }
+    output::print(&texts.join("\n"))?;
     Ok(Exit::Done)
 }
 
-/// Returns the text that the command `show` prints for one exercise: its statement, the
-/// modules that it allows, and its checks, grouped by requirement. `known` has the course's
-/// concepts, whose titles appear beside the requirements.
-fn describe(course: &Course, package: &Package, known: &Concepts) -> String {
+/// Renders the statement of an exercise, and the modules that it allows, for standard output.
+pub(super) fn render_statement(course: &Course, package: &Package) -> String {
     let statement = statement::render(course, package, locale::current());
-    let mut text = format!("{}\n\n", statement.trim_end());
-    text += &format!("{}\n\n", permissions(&package.exercise));
+    render(&format!("{statement}\n{}", permissions(&package.exercise)))
+}
 
+fn render(markdown: &str) -> String {
+    let mut options = Options::default();
+    // If the output goes to a pager, standard error still knows the terminal.
+    if let Some((width, _)) = terminal_size::terminal_size_of(std::io::stderr()) {
+        options.width = width.0.into();
+    }
+    document::render(markdown, &report::for_stdout(options))
+}
+
+/// Lists the checks of an exercise in Markdown, grouped by requirement. `known` has the course's
+/// concepts, whose titles appear beside the requirements.
+fn list_checks(package: &Package, known: &Concepts) -> String {
     let has_requirements = !package.exercise.requirements.is_empty();
     let heading = if has_requirements {
         tr!("checks-by-requirement")
     } else {
         tr!("checks-heading")
     };
-    text += &format!("{heading}\n");
+    let mut text = format!("## {heading}\n");
 
     for requirement in &package.exercise.requirements {
-        text += &format!("\n{}\n", requirement_heading(requirement, known));
+        let mut lines = String::new();
         for check in &package.checks {
             if check.requirements.contains(&requirement.id) {
-                text += &check_line(package, check);
+                lines += &check_line(package, check);
             }
+        }
+
+        // An extension that is switched off has no checks.
+        if !lines.is_empty() {
+            text += &format!("\n**{}**\n{lines}", requirement_heading(requirement, known));
         }
     }
 
@@ -233,7 +269,7 @@ fn describe(course: &Course, package: &Package, known: &Concepts) -> String {
         }
     }
     if has_requirements && !others.is_empty() {
-        text += &format!("\n{}\n", tr!("checks-without-requirement"));
+        text += &format!("\n**{}**\n", tr!("checks-without-requirement"));
     }
     text + &others
 }
@@ -254,14 +290,15 @@ fn requirement_heading(requirement: &Requirement, known: &Concepts) -> String {
     }
 }
 
-/// Returns an indented line with the ID and summary of a check, and whether it is critical.
+/// Returns an item of a list with the ID and summary of a check, and whether it is critical.
 fn check_line(package: &Package, check: &CheckInfo) -> String {
     let is_critical = package.rubric.critical().checks.contains(&check.id);
-    let name = if is_critical {
-        tr!("critical", text = check.id)
-    } else {
-        check.id.to_string()
-    };
-    let line = format!("  {name}  {}", check.summary);
-    format!("{}\n", line.trim_end())
+    let mut item = format!("`{}`", check.id);
+    if is_critical {
+        item = tr!("critical", text = item);
+    }
+    if !check.summary.is_empty() {
+        item = tr!("labelled", label = item, text = check.summary);
+    }
+    format!("- {item}\n")
 }

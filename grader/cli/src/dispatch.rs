@@ -116,7 +116,7 @@ fn run(command: Command, common: &Common) -> Result<Exit, CliError> {
         Command::Similarity(args) => similarity::run(&args, common),
         Command::Verify(args) => verify::run(&args, common),
         Command::List => catalog::list(common),
-        Command::Show(named) => catalog::show(&named.ids(), common),
+        Command::Show(args) => catalog::show(&args, common),
         Command::History(args) => history::run(&args, common),
         Command::Mark(args) => mark::run(&args, common),
         Command::Rescore(args) => rescore::run(&args, common),

@@ -139,7 +139,7 @@ pub(super) fn run(args: &ReplayArgs, common: &Common) -> Result<Exit, CliError> 
         replay.outcome.record = replay.outcome.record.to_secret();
         replay.outcome.calls.clear();
     }
-    let report = render(&exercise.id, &check, before, &replay.outcome, &options);
+    let report = render(&package.exercise, &check, before, &replay.outcome, &options);
     output::print(&report)?;
 
     if !args.write_test {

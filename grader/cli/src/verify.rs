@@ -306,7 +306,8 @@ fn summarize(package: &Package, verification: &Verification, selection: Selectio
         line += &format!("; {} skipped", package.suite.skipped.len());
     }
     if verification.cached > 0 {
-        line += &format!("; {} results from the cache", verification.cached);
+        let results = moulinette_report::count(verification.cached, "result");
+        line += &format!("; {results} from the cache");
     }
     line
 }

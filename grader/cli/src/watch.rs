@@ -1,9 +1,10 @@
 //! The command `watch`, which grades an exercise again whenever it is saved.
 
-use std::cell::{OnceCell, RefCell};
+use std::cell::OnceCell;
 use std::io::{self, IsTerminal, Write};
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
+use std::sync::{Arc, Mutex, PoisonError};
+use std::thread;
 use std::time::Duration;
 
 use clap::Args;
@@ -13,7 +14,7 @@ use super::{CliError, Common, Exit, SandboxArg, output, progress, report, select
 use moulinette_course::Course;
 use moulinette_course::catalog::Catalog;
 use moulinette_engine::run::RunOptions;
-use moulinette_feedback::watch::{Watch, WatchError};
+use moulinette_feedback::watch::{Notify, Watch, WatchError};
 use moulinette_host::signals;
 use moulinette_model::command_line;
 use moulinette_model::ids::ExerciseId;
@@ -24,6 +25,10 @@ use moulinette_report::watch::Log;
 use moulinette_report::watch::Update;
 use moulinette_score as score;
 use moulinette_score::scorecard::Audience;
+
+mod keyboard;
+
+use keyboard::Keyboard;
 
 /// The arguments of `moulinette watch`.
 #[derive(Debug, Args)]
@@ -46,13 +51,16 @@ pub struct WatchArgs {
 }
 
 /// Runs the command `watch`: grades the exercises after each change to their files, until a signal
-/// arrives or standard output is closed.
+/// arrives, the user quits or standard output is closed.
 pub(super) fn run(args: &WatchArgs, common: &Common) -> Result<Exit, CliError> {
     // Remember the submission's path, for commands that messages advise the user to run.
     command_line::update_context(|context| context.submission = Some(args.dir.clone()));
     let path = canonical_folder(&args.dir)?;
     let course = session::course(common)?;
-    let catalog = select(&course, &args.exercises, common)?;
+    let published = select(&course, &args.exercises, common)?;
+    // Statements give the points of all checks, including those that are withheld for now.
+    let mut catalog = published.clone();
+    drop_withheld_checks(&mut catalog, common);
 
     let options = RunOptions {
         seed: args.seed,
@@ -72,15 +80,18 @@ pub(super) fn run(args: &WatchArgs, common: &Common) -> Result<Exit, CliError> {
     }
 
     // A signal ends the watch, and so does the first failure to print.
-    let log = RefCell::new(Log::default());
+    let has_keys = io::stdin().is_terminal() && io::stdout().is_terminal();
+    let log = Mutex::new(Log::new(has_keys));
+    let lock_log = || log.lock().unwrap_or_else(PoisonError::into_inner);
     let stop = signals::token();
     let write_error = OnceCell::new();
     let show = |update: Update<'_>| {
-        if let Err(error) = show_update(update, &mut log.borrow_mut(), &status, common) {
+        if let Err(error) = show_update(update, &mut lock_log(), &status, common) {
             write_error.get_or_init(|| error);
             stop.cancel();
         }
     };
+    let next = Notify::new();
     let watch = Watch {
         grader: &grader,
         catalog: &catalog,
@@ -88,11 +99,34 @@ pub(super) fn run(args: &WatchArgs, common: &Common) -> Result<Exit, CliError> {
         named: &args.exercises,
         poll: args.poll,
         show: &show,
+        next: &next,
     };
-    let ended = session::run(&grader, stop.run_until_cancelled(watch.run()));
+
+    let read_keys = || {
+        let mut keyboard = Keyboard::default();
+        while !stop.is_cancelled() {
+            match keyboard.read() {
+                Ok(Some(b'h')) => show_hint(&mut lock_log(), &status),
+                Ok(Some(b's')) => {
+                    show_statement(&lock_log(), &grader.env.course, &published, &status)
+                }
+                Ok(Some(b'n')) => next.notify_one(),
+                Ok(Some(b'q')) | Err(_) => stop.cancel(),
+                Ok(_) => {}
+            }
+        }
+    };
+    let ended = thread::scope(|scope| {
+        // The thread must also end if watching fails or panics.
+        let _cancel_on_exit = stop.clone().drop_guard();
+        if has_keys {
+            scope.spawn(read_keys);
+        }
+        session::run(&grader, stop.run_until_cancelled(watch.run()))
+    });
 
     status.set(None);
-    if signals::received().is_some() && io::stdout().is_terminal() {
+    if signals::received().is_some() && io::stdout().is_terminal() && !has_keys {
         // Keeps the prompt off the line with the echoed `^C`.
         output::print("")?;
     }
@@ -109,7 +143,7 @@ pub(super) fn run(args: &WatchArgs, common: &Common) -> Result<Exit, CliError> {
     }
 }
 
-/// Returns the catalog of the exercises to watch, with only the checks that students may see now.
+/// Returns the catalog of the exercises to watch, with only the tests that have been released.
 fn select(course: &Course, named: &[ExerciseId], common: &Common) -> Result<Catalog, CliError> {
     let mut catalog = selection::catalog(course, named, common)?;
 
@@ -117,7 +151,6 @@ fn select(course: &Course, named: &[ExerciseId], common: &Common) -> Result<Cata
     if let Some(note) = selection::retain_released_tests(&mut catalog, now, named, common)? {
         output::warn(&note.text, common);
     }
-    drop_withheld_checks(&mut catalog, common);
     Ok(catalog)
 }
 
@@ -153,6 +186,24 @@ fn show_update(
         return Ok(());
     }
     status.0.suspend(|| io::stdout().write_all(text.as_bytes()))
+}
+
+fn show_hint(log: &mut Log, status: &Status) {
+    let hint = log.request_hint(&report::for_stdout(Options::default()));
+    show_answer(&hint, log, status);
+}
+
+fn show_statement(log: &Log, course: &Course, catalog: &Catalog, status: &Status) {
+    if let Some(id) = log.current() {
+        let statement = super::catalog::render_statement(course, &catalog.packages[id]);
+        show_answer(&statement, log, status);
+    }
+}
+
+/// Prints the `answer` to a key. If the terminal is gone, the next update reports that.
+fn show_answer(answer: &str, log: &Log, status: &Status) {
+    let text = log.render_answer(answer, &report::for_stdout(Options::default()));
+    let _ = status.0.suspend(|| output::print(&text));
 }
 
 /// Removes the hidden checks whose results are withheld until the due date. An exercise that has no

@@ -1,15 +1,15 @@
 //! Watch mode: grades an exercise again whenever its sources change.
 //!
-//! One exercise runs at a time, and the latest save goes first. The results are a preview: they are
-//! never cached, and their scorecards have no overall mark.
+//! One exercise runs at a time, and the latest save goes first. The results are a preview: `grade`
+//! never reads them, and their scorecards have no overall mark.
 
-use std::cmp::Reverse;
 use std::collections::{BTreeMap, VecDeque};
 use std::convert::Infallible;
 use std::io;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+pub use tokio::sync::Notify;
 use tokio::sync::watch::{Receiver, Sender, channel};
 
 use moulinette_course::catalog::Catalog;
@@ -18,14 +18,16 @@ use moulinette_engine::run::RunError;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::message::Message;
 use moulinette_model::run_results::RunResults;
-use moulinette_report::watch::Update;
+use moulinette_report::watch::{Overview, Update};
 use moulinette_submission::load::{self, LoadLimits, LoadOutcome, Submission};
 
 mod exercise;
 mod files;
+mod finished;
 
 use exercise::Watched;
 use files::Files;
+use finished::Finished;
 
 /// How long a file may be missing or empty while an editor replaces it.
 const REPLACEMENT_DELAY: Duration = Duration::from_millis(150);
@@ -43,7 +45,7 @@ pub enum WatchError {
 
 /// A submission to watch.
 pub struct Watch<'a> {
-    /// The grader. Watch mode reads the grader's result cache, and never writes to it.
+    /// The grader.
     pub grader: &'a Grader,
     /// The exercises to watch.
     pub catalog: &'a Catalog,
@@ -55,6 +57,14 @@ pub struct Watch<'a> {
     pub poll: bool,
     /// The function that shows each update to the user.
     pub show: &'a dyn Fn(Update<'_>),
+    /// Notified when the user asks for the next exercise.
+    pub next: &'a Notify,
+}
+
+/// An action of the user that changes the exercise to grade.
+enum Action {
+    Save,
+    Next,
 }
 
 /// The state of watch mode that lasts from one save to the next.
@@ -68,10 +78,16 @@ struct Progress<'a> {
     watched: BTreeMap<ExerciseId, Watched<'a>>,
     /// The results of the last finished run of each exercise.
     results: BTreeMap<ExerciseId, RunResults>,
+    finished: Finished<'a>,
+    /// The exercise whose grading started last.
+    shown: ExerciseId,
+    /// Whether to go on when an exercise turns out to be finished. After a save, the student stays
+    /// with the exercise.
+    skips_finished: bool,
 }
 
 impl<'a> Watch<'a> {
-    /// Grades the exercise that was edited last, and then each exercise that changes. The future
+    /// Grades the first unfinished exercise, and then each exercise that changes. The future
     /// runs until it is dropped or fails.
     pub async fn run(&self) -> Result<Infallible, WatchError> {
         // Watch before reading, so that no save is missed.
@@ -141,13 +157,22 @@ impl<'a> Watch<'a> {
         }
     }
 
-    /// Grades the submission again after each save, beginning with the exercise that was edited
-    /// last. `latest` receives the submission's files whenever they change. Returns only with an
+    /// Grades the submission again after each save, beginning with the first unfinished
+    /// exercise. `latest` receives the submission's files whenever they change. Returns only with an
     /// error that no later save can fix.
     async fn grade_changes(&self, mut latest: Receiver<Submission>) -> RunError {
         let initial = latest.borrow_and_update().clone();
+        let finished = Finished::recall(self.grader, self.catalog, &initial);
+        let last = initial.exercises.keys().next_back().cloned();
+        let first = finished
+            .next(&initial, None)
+            .or(last)
+            .expect("there is an exercise");
         let mut progress = Progress {
-            due: self.edited_last(&initial).into_iter().collect(),
+            due: [first.clone()].into(),
+            finished,
+            shown: first,
+            skips_finished: true,
             current: initial.clone(),
             initial,
             watched: BTreeMap::new(),
@@ -155,33 +180,39 @@ impl<'a> Watch<'a> {
         };
 
         loop {
-            if let Err(error) = self.grade_due(&mut progress, &mut latest).await {
-                return error;
+            let action = match self.grade_due(&mut progress, &mut latest).await {
+                Ok(Some(action)) => action,
+                Ok(None) => {
+                    self.show_overview(&progress);
+                    self.wait_for_action(&mut latest).await
+                }
+                Err(error) => return error,
+            };
+
+            match action {
+                Action::Next => progress.go_to_next(),
+                Action::Save => {
+                    if !progress.due.is_empty() {
+                        (self.show)(Update::Cancelled);
+                    }
+                    let saved = latest.borrow_and_update().clone();
+                    progress.switch_to(saved, self.catalog);
+                }
             }
+        }
+    }
 
-            // `due` is the queue of exercises to grade. If the queue is empty, wait for the next
-            // save. Otherwise a save has already arrived, and has interrupted the first exercise in
-            // the queue.
-            if progress.due.is_empty() {
-                (self.show)(Update::Waiting);
-                latest
-                    .changed()
-                    .await
-                    .expect("the sender outlives this future");
-            } else {
-                (self.show)(Update::Cancelled);
-            }
-
-            let saved = latest.borrow_and_update().clone();
-
-            // Queue the exercises that this save has changed.
-            progress.switch_to(saved, self.catalog);
+    async fn wait_for_action(&self, latest: &mut Receiver<Submission>) -> Action {
+        tokio::select! {
+            biased;
+            _ = latest.changed() => Action::Save,
+            () = self.next.notified() => Action::Next,
         }
     }
 
     /// Grades the exercises in the queue `progress.due` and shows their results. Stops when the
-    /// queue is empty, or when `latest` receives a newer save of the submission. An exercise that
-    /// is interrupted stays in the queue.
+    /// queue is empty, or returns the user's action that has interrupted the grading. An exercise
+    /// that is interrupted stays in the queue.
     ///
     /// # Errors
     ///
@@ -191,9 +222,10 @@ impl<'a> Watch<'a> {
         &self,
         progress: &mut Progress<'a>,
         latest: &mut Receiver<Submission>,
-    ) -> Result<(), RunError> {
+    ) -> Result<Option<Action>, RunError> {
         while let Some(id) = progress.due.front().cloned() {
             let package = &self.catalog.packages[&id];
+            progress.shown = id.clone();
 
             // `watched` holds the state that each exercise keeps between runs. A new state starts
             // from any cached results for the sources as they were when watching began.
@@ -207,13 +239,14 @@ impl<'a> Watch<'a> {
             let current_sources = progress.current.exercises.get(&id).cloned();
             let outcome = tokio::select! {
                 biased;
-                _ = latest.changed() => return Ok(()),
+                action = self.wait_for_action(latest) => return Ok(Some(action)),
                 outcome = exercise.run(current_sources) => outcome,
             };
             progress.due.pop_front();
 
             match outcome {
                 Ok(results) => {
+                    progress.finished.update(&id, &progress.current, &results);
                     progress.results.insert(id.clone(), results);
 
                     // A preview is a scorecard of the results so far, without an overall mark.
@@ -221,6 +254,7 @@ impl<'a> Watch<'a> {
                         self.grader
                             .preview(self.catalog, &progress.current, &progress.results);
                     (self.show)(Update::Finished(&id, &scorecard));
+                    progress.skip_if_finished();
                 }
                 Err(error @ RunError::Reference { .. }) => return Err(error),
                 Err(error) => {
@@ -231,27 +265,63 @@ impl<'a> Watch<'a> {
                 }
             }
         }
-        Ok(())
+        Ok(None)
     }
 
-    /// Returns the exercise with the newest Rust file. In a tie, the first exercise wins.
-    fn edited_last(&self, submission: &Submission) -> Option<ExerciseId> {
-        let (id, _) = submission
+    /// Shows the progress through the selected assignment, or else through the submission.
+    fn show_overview(&self, progress: &Progress<'_>) {
+        let Progress {
+            current,
+            shown,
+            finished,
+            ..
+        } = progress;
+        let total = match self.catalog.rules.selected_assignment {
+            Some(_) => self.catalog.packages.len(),
+            None => current.exercises.len(),
+        };
+        let folder = current
             .folders
-            .iter()
-            .min_by_key(|(_, folder)| Reverse(files::last_edit(&self.path.join(folder))))?;
-        Some(id.clone())
+            .get(shown)
+            .map_or(shown.as_str(), String::as_str);
+        let entry = &self.catalog.packages[shown].exercise.entry;
+
+        (self.show)(Update::Waiting(Overview {
+            current: shown,
+            file: &Path::new(folder).join(entry),
+            finished: &finished.ids,
+            total,
+        }));
     }
 }
 
 impl Progress<'_> {
+    /// Replaces the queue with the next unfinished exercise, if there is one.
+    fn go_to_next(&mut self) {
+        self.due = VecDeque::from_iter(self.finished.next(&self.current, Some(&self.shown)));
+        self.skips_finished = true;
+    }
+
+    fn skip_if_finished(&mut self) {
+        if self.skips_finished && self.finished.ids.contains(&self.shown) {
+            self.go_to_next();
+        }
+    }
+
     /// Makes the newly `saved` submission the current one, and puts each exercise that has changed
     /// at the front of the queue of exercises to grade.
     fn switch_to(&mut self, saved: Submission, catalog: &Catalog) {
+        // The student has not edited the queued exercise, whose results would bury those of the save.
+        if self.skips_finished {
+            self.due.clear();
+        }
+        self.skips_finished = false;
+
         // In reverse, so that exercises which change together are graded in the catalog's order.
         for id in catalog.packages.keys().rev() {
             let has_changed = self.current.exercises.get(id) != saved.exercises.get(id);
             if has_changed {
+                self.finished.ids.remove(id);
                 self.due.retain(|other| other != id);
                 self.due.push_front(id.clone());
             }

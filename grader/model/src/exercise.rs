@@ -399,11 +399,15 @@ impl Requirement {
 
     /// Returns a short form of the requirement for reports: the title, and as many whole sentences
     /// as fit in about two lines, but at least one sentence. `[…]` marks a cut.
+    ///
+    /// A translation is never cut, because reports show it in place of the sentences of the checks.
     pub fn summary(&self, language: Language) -> String {
         const MAX_BYTES: usize = 200;
 
         let mut text = self.paragraph(language);
+        let is_translation = text != self.paragraph(Language::English);
         if text.len() > MAX_BYTES
+            && !is_translation
             && let Some(end) = end_of_sentences(&text, MAX_BYTES)
         {
             text.replace_range(end.., " […]");

@@ -158,11 +158,6 @@ fn write_exercise(page: &mut Page, card: &Scorecard, exercise: &ExerciseScore, o
         completion::write(page, missing);
     }
 
-    // If a critical check did not pass, the points are capped. This sentence says so.
-    let cap_sentence = view::cap(exercise);
-    if let Some(sentence) = &cap_sentence {
-        page.text(2, PLAIN, sentence);
-    }
     write_errors(page, exercise);
 
     // A section groups the failures that are about the same requirement. `headed` has the
@@ -175,10 +170,7 @@ fn write_exercise(page: &mut Page, card: &Scorecard, exercise: &ExerciseScore, o
 
     page.blank();
     for line in view::lost_points(exercise) {
-        let is_stated_above = Some(&line) == cap_sentence.as_ref();
-        if !is_stated_above {
-            page.text(2, PLAIN, &format!("- {line}"));
-        }
+        page.text(2, PLAIN, &format!("- {line}"));
     }
     write_findings(page, exercise);
 
@@ -290,6 +282,10 @@ fn write_check(
     let failure = Failure::of(check);
     let invariant = view::invariant(exercise, &failure);
     write_failure(page, card, exercise, &failure, invariant);
+    let sentence = view::sentence(check);
+    if view::is_translated(exercise, check) && !sentence.is_empty() {
+        page.text(4, DIM, &tr!("original-rule", text = sentence));
+    }
     if let Some(example) = &check.counterexample {
         for line in view::steps(example) {
             page.code(6, PLAIN, &line);
@@ -401,11 +397,11 @@ fn write_failure(
         title += &format!(" ({})", view::points(points));
     }
     page.text(2, style, &title);
+
+    reason::write(page, 4, style, &view::rows(card, exercise, check));
     if let Some(invariant) = invariant {
         page.text(4, PLAIN, &invariant);
     }
-
-    reason::write(page, 4, style, &view::rows(card, exercise, check));
     lints::write(page, 4, &check.findings, usize::MAX);
     excerpts::write(page, 4, &failure.excerpts());
 }

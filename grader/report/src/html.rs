@@ -193,7 +193,7 @@ fn first_fix(exercise: &ExerciseScore, failures: &[Failure<'_>]) -> Markup {
             (prose(&error.message))
         } @else if let Some(first) = failures.first() {
             a href={ "#" (failure::anchor(exercise, first)) } { (escape::line(&first.title())) }
-            @if !first.is_todo() { div.faint { (prose(&first.first().summary)) } }
+            @if !first.is_todo() { div.faint { (prose(&view::on_one_line(&view::rule(exercise, first.first())))) } }
         } @else if let Some(finding) = findings.find(|finding| view::costs_points(exercise, finding)) {
             (prose(&view::finding(finding)))
         }
@@ -215,13 +215,13 @@ fn details(
     html! {
         details.exercise id=(exercise.id) open[view::has_details(exercise)] {
             summary { h2 { (prose(&view::exercise_headline(card, exercise))) } }
-            (list(&view::lost_points(exercise)))
             @for error in &exercise.errors { pre { (view::compile_error(error).join("\n")) } }
             @for (at, failure) in failures.iter().enumerate() {
                 details.failure id=(failure::anchor(exercise, failure)) open[at == 0] {
                     (failure::render(card, exercise, failure, max_rows, options))
                 }
             }
+            (list(&view::lost_points(exercise)))
             (list(&findings))
         }
     }

@@ -26,6 +26,7 @@ pub mod class;
 pub mod classroom50;
 mod completion;
 pub mod diff;
+pub mod document;
 pub mod escape;
 mod excerpts;
 mod explain;

@@ -109,7 +109,6 @@ fn details(card: &Scorecard, exercise: &ExerciseScore) -> String {
     // A block is a piece of Markdown, such as a list or a code fence. `item` renders one line as a
     // list item.
     let mut blocks = vec![completion::markdown(exercise)];
-    blocks.push(view::lost_points(exercise).into_iter().map(item).collect());
     for error in &exercise.errors {
         blocks.push(fenced("text", &view::compile_error(error)));
     }
@@ -127,8 +126,16 @@ fn details(card: &Scorecard, exercise: &ExerciseScore) -> String {
 
     // A block that does not fit is left out whole, so that no code fence stays open.
     let mut remaining_bytes = MAX_DETAIL_BYTES / view::submitted(card).count().max(1);
+
+    // The lost points follow the failures, but are the last thing to leave out.
+    let mut lost: String = view::lost_points(exercise).into_iter().map(item).collect();
+    let mut is_shortened = lost.len() > remaining_bytes;
+    if is_shortened {
+        lost.clear();
+    }
+    remaining_bytes -= lost.len();
+
     let mut shown = Vec::new();
-    let mut is_shortened = false;
     for block in blocks {
         if block.len() <= remaining_bytes {
             remaining_bytes -= block.len();
@@ -138,6 +145,9 @@ fn details(card: &Scorecard, exercise: &ExerciseScore) -> String {
         }
     }
 
+    if !lost.is_empty() {
+        shown.push(lost);
+    }
     if is_shortened {
         shown.push(tr!("details-too-long") + "\n");
     }

@@ -13,7 +13,7 @@ pub(crate) const WARNING: Style = AnsiColor::Yellow.on_default();
 
 /// The smallest width of a terminal report, in columns. Narrower terminals are treated as having
 /// this width.
-const MIN_WIDTH: usize = 40;
+pub(crate) const MIN_WIDTH: usize = 40;
 
 /// A terminal report under construction. All text is escaped as it is added.
 pub struct Page {

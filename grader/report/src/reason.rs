@@ -1,16 +1,17 @@
 //! Tells why a check failed, in the same labelled rows for every kind of check and every format.
 //!
 //! ```text
-//! rule:     any list is handled.
 //! call:     any_list(&[])
 //! expected: None
 //! actual:   panicked: called `Option::unwrap()` on a `None` value
 //! at:       src/lib.rs:3
+//! rule:     any list is handled.
 //! ```
 
 use anstyle::Style;
 
-use moulinette_model::locale::{tr, translate_stored};
+use moulinette_model::locale::{tr, translate_phrase, translate_stored};
+use moulinette_model::message::Message;
 use moulinette_model::reason::{Compared, Reason};
 use moulinette_model::run_results::{CheckRecord, Measurement};
 use moulinette_model::verdict::Verdict;
@@ -57,7 +58,8 @@ pub(crate) struct Row {
 
 /// The facts about one check from which its rows are made.
 pub(crate) struct Facts<'c> {
-    summary: &'c str,
+    /// The sentence that states the rule, which may be empty.
+    rule: &'c str,
     verdict: Verdict,
     /// The explanation as one text, which is shown if there is no `reason`.
     detail: &'c str,
@@ -105,9 +107,13 @@ impl Row {
 
 impl<'c> Facts<'c> {
     /// Collects the facts about a check of a scorecard, whose timing block has the `measurement`.
-    pub(crate) fn of_score(check: &'c CheckScore, measurement: Option<&'c Measurement>) -> Self {
+    pub(crate) fn of_score(
+        check: &'c CheckScore,
+        rule: &'c str,
+        measurement: Option<&'c Measurement>,
+    ) -> Self {
         Self {
-            summary: &check.summary,
+            rule,
             verdict: check.verdict,
             detail: message(check),
             reason: check.reason.as_deref(),
@@ -116,10 +122,10 @@ impl<'c> Facts<'c> {
         }
     }
 
-    /// Collects the facts about a check that has just run, without the author's sentence.
-    pub(crate) fn of_record(record: &'c CheckRecord) -> Self {
+    /// Collects the facts about a check that has just run.
+    pub(crate) fn of_record(record: &'c CheckRecord, rule: &'c str) -> Self {
         Self {
-            summary: "",
+            rule,
             verdict: record.verdict,
             detail: &record.detail,
             reason: record.reason.as_deref(),
@@ -131,14 +137,6 @@ impl<'c> Facts<'c> {
     /// Returns the rows that tell the outcome of the check, in the current language.
     pub(crate) fn rows(&self) -> Vec<Row> {
         let mut rows = Vec::new();
-        let own_rule = self.reason.and_then(|reason| reason.rule.as_deref());
-
-        // A lint's summary repeats the row `expected`, so it is left out.
-        let is_summary_expected = self.findings > 0 && self.reason.is_some();
-        if !is_summary_expected {
-            add(&mut rows, Label::Rule, own_rule.unwrap_or(self.summary));
-        }
-
         let measurement = self
             .measurement
             .filter(|it| budget::explains(it, self.verdict));
@@ -156,8 +154,22 @@ impl<'c> Facts<'c> {
             let count = tr!("lint-findings", count = self.findings);
             add(&mut rows, Label::Actual, &count);
         }
+
+        // A lint's rule would repeat the row `expected`, so it is left out.
+        if self.findings == 0 {
+            add(&mut rows, Label::Rule, &translate_phrase(self.rule));
+        }
+        if let Some(reason) = self.reason {
+            add_race(&mut rows, reason);
+        }
         rows
     }
+}
+
+/// Returns the author's sentence on a failure: the rule that its `reason` names, or else the
+/// `summary` of the check.
+pub(crate) fn sentence<'c>(reason: Option<&'c Reason>, summary: &'c str) -> &'c str {
+    reason.and_then(|it| it.rule.as_deref()).unwrap_or(summary)
 }
 
 /// Returns the explanation of `check` as one English text.
@@ -191,13 +203,22 @@ pub(crate) fn add(rows: &mut Vec<Row>, mut label: Label, text: &str) {
     }
 }
 
+/// Returns an expected or an actual outcome in the current language.
+fn translate_outcome(outcome: &Message) -> String {
+    match outcome.id.as_deref() {
+        // The phrases include the common panics of the standard library.
+        None | Some("actual-panic") => translate_phrase(&outcome.text),
+        Some(_) => translate_stored(outcome),
+    }
+}
+
 fn add_reason(rows: &mut Vec<Row>, reason: &Reason) {
-    add(rows, Label::Call, &reason.call);
+    add(rows, Label::Call, &translate_phrase(&reason.call));
     if let Some(expected) = &reason.expected {
-        add(rows, Label::Expected, &translate_stored(expected));
+        add(rows, Label::Expected, &translate_outcome(expected));
     }
     if let Some(actual) = &reason.actual {
-        add(rows, Label::Actual, &translate_stored(actual));
+        add(rows, Label::Actual, &translate_outcome(actual));
     }
     if let Some(Compared { left, right }) = &reason.compared {
         add(rows, Label::Left, left);
@@ -210,8 +231,11 @@ fn add_reason(rows: &mut Vec<Row>, reason: &Reason) {
     if let Some(location) = &reason.test_location {
         add(rows, Label::Test, &location.to_string());
     }
+}
+
+fn add_race(rows: &mut Vec<Row>, reason: &Reason) {
     for turn in &reason.turns {
-        add(rows, Label::Turn, turn);
+        add(rows, Label::Turn, &translate_phrase(turn));
     }
     if reason.is_race {
         add(rows, Label::Remark, &tr!("hint-race"));
@@ -220,6 +244,7 @@ fn add_reason(rows: &mut Vec<Row>, reason: &Reason) {
 
 /// Adds the rows of a check that has only a `detail`. The `verdict` then says what was expected.
 fn add_detail(rows: &mut Vec<Row>, verdict: Verdict, detail: &str) {
+    let detail = &translate_phrase(detail);
     let expected = match verdict {
         _ if detail.is_empty() => return,
         Verdict::TimedOut => tr!("expected-in-time"),

@@ -6,8 +6,9 @@ use super::page::{BOLD, DIM, FAILED, PASSED, PLAIN, Page, WARNING};
 use super::reason::{self, Facts};
 use super::{Options, escape, excerpts, view};
 use moulinette_model::check::CheckInfo;
-use moulinette_model::ids::{CheckKind, ExerciseId};
-use moulinette_model::locale::tr;
+use moulinette_model::exercise::Exercise;
+use moulinette_model::ids::CheckKind;
+use moulinette_model::locale::{self, Language, tr, translate_phrase};
 use moulinette_model::run_results::{CheckRecord, Replayed, RunResults};
 use moulinette_model::verdict::Verdict;
 use moulinette_model::{advise, command_line};
@@ -82,7 +83,7 @@ pub struct Before {
 /// `before` describes the check in the earlier grading. A replay runs the counterexample that was
 /// stored then, or the whole check if there is none. `replayed` has the new result and the calls.
 pub fn render(
-    exercise: &ExerciseId,
+    exercise: &Exercise,
     check: &CheckInfo,
     before: Before,
     replayed: &Replayed,
@@ -90,8 +91,7 @@ pub fn render(
 ) -> String {
     let Replayed { record, calls } = replayed;
     let mut page = Page::new(options);
-    page.text(0, BOLD, &format!("{exercise} {}", check.id));
-    page.text(0, PLAIN, &check.summary);
+    page.text(0, BOLD, &format!("{} {}", exercise.id, check.id));
     page.blank();
 
     let ran_whole_check = calls.is_empty() && !before.has_script;
@@ -109,13 +109,31 @@ pub fn render(
         page.row(&[(DIM, &format!("{number:3}  ")), (PLAIN, &call.call)]);
         write_output(&mut page, &call.output);
         if !call.result.is_empty() {
-            page.text(5, DIM, &format!("-> {}", call.result));
+            page.text(5, DIM, &format!("-> {}", translate_phrase(&call.result)));
         }
     }
     page.blank();
 
-    write_verdict(&mut page, before, record);
+    write_verdict(&mut page, before, record, &rule(exercise, check, record));
     page.finish()
+}
+
+/// Returns the translated requirements of `check`, one on each line, or else its author's sentence.
+fn rule(exercise: &Exercise, check: &CheckInfo, record: &CheckRecord) -> String {
+    let mut translations = Vec::new();
+    for requirement in &exercise.requirements {
+        let id = &requirement.id;
+        let is_tested = check.requirements.contains(id) && !check.api_requirements.contains(id);
+        let text = requirement.summary(locale::current());
+        if is_tested && text != requirement.summary(Language::English) {
+            translations.push(tr!("labelled", label = id, text = text));
+        }
+    }
+
+    if translations.is_empty() {
+        return reason::sentence(record.reason.as_deref(), &check.summary).to_owned();
+    }
+    translations.join("\n")
 }
 
 /// Writes the last lines that a call printed.
@@ -134,7 +152,7 @@ fn write_output(page: &mut Page, output: &str) {
 
 /// Writes the outcome of a replay: how the new verdict in `record` compares with the verdict
 /// `before`, in the earlier grading, and the failure message if there is one.
-fn write_verdict(page: &mut Page, before: Before, record: &CheckRecord) {
+fn write_verdict(page: &mut Page, before: Before, record: &CheckRecord, rule: &str) {
     let (style, verdict) = match record.verdict {
         // Only the stored counterexample was run, so other scripts of the check may still fail.
         Verdict::Passed if before.has_script => (
@@ -148,7 +166,7 @@ fn write_verdict(page: &mut Page, before: Before, record: &CheckRecord) {
     };
     page.text(0, style, &verdict);
 
-    reason::write(page, 2, style, &Facts::of_record(record).rows());
+    reason::write(page, 2, style, &Facts::of_record(record, rule).rows());
 
     // The output is already shown above, below its call.
     excerpts::write(page, 2, &excerpts::of(record.transcript.as_deref(), ""));

@@ -83,13 +83,16 @@ fn write_fixes(page: &mut Page, card: &Scorecard, exercises: &[&ExerciseScore]) 
             page.blank();
             continue;
         }
+
+        let is_detailed = exercises.len() <= MAX_DETAILED;
+        if is_detailed {
+            write_first_fix(page, card, exercise, &failures);
+        }
         if let Some(cap) = view::cap(exercise) {
             page.text(2, WARNING, &cap);
         }
-
-        if exercises.len() <= MAX_DETAILED {
+        if is_detailed {
             write_broken_invariant(page, exercise, &failures);
-            write_first_fix(page, card, exercise, &failures);
             page.blank();
         }
     }

@@ -18,7 +18,7 @@ mod deductions;
 pub use check::{
     failure, hint, invariant, likely_hints, requirement, section_heading, step, steps, subject,
 };
-pub(crate) use check::{measurement, rows};
+pub(crate) use check::{is_translated, measurement, rows, rule, sentence};
 pub use deductions::{
     cap, compile_error, costs_points, deductions, finding, findings, lateness, lost_points,
     penalty_cause,

@@ -7,13 +7,15 @@ use anstyle::Style;
 use super::page::{BOLD, DIM, FAILED, PASSED, PLAIN, Page, WARNING};
 use super::reason::Facts;
 use super::{Options, failures, lints, terminal, view};
+use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale::{self, tr};
 use moulinette_model::run_results::{CheckRecord, CompileError};
 use moulinette_score::scorecard::{ExerciseScore, Scorecard, State};
 
+mod prompt;
 mod update;
 
-pub use update::{Change, Update};
+pub use update::{Change, Overview, Update};
 
 /// The most checks that are listed for each kind of change, such as "fixed", in each of the two
 /// phases of a run. The first phase runs the public checks and the stored counterexamples, and the
@@ -33,9 +35,59 @@ pub struct Log {
     /// The index in `checked` at which the current phase of the grading starts. [`MAX_LISTED`]
     /// applies to each phase.
     phase_start: usize,
+    /// Whether the student can press keys.
+    has_keys: bool,
+    /// The exercise whose grading started last.
+    current: Option<ExerciseId>,
+    /// The paragraphs of the hint for that grading, once it has ended.
+    hint: Vec<String>,
+    /// Whether the student has asked for the hint while the grading was in progress.
+    is_hint_awaited: bool,
 }
 
 impl Log {
+    /// Creates an empty log. With `has_keys`, the log lists the keys after each grading.
+    pub fn new(has_keys: bool) -> Self {
+        Self {
+            has_keys,
+            ..Self::default()
+        }
+    }
+
+    /// Returns the exercise whose grading started last.
+    pub fn current(&self) -> Option<&ExerciseId> {
+        self.current.as_ref()
+    }
+
+    /// Returns the hint on the first thing to fix. If a grading is in progress, the hint follows
+    /// that grading instead.
+    pub fn request_hint(&mut self, options: &Options) -> String {
+        let mut page = Page::new(options);
+        if self.hint.is_empty() {
+            self.is_hint_awaited = true;
+            page.text(0, DIM, &tr!("watch-hint-pending"));
+        }
+        self.write_hint(&mut page);
+        page.finish()
+    }
+
+    /// Returns `answer`, the output for a key, as a paragraph. The list of keys follows, unless a
+    /// grading is in progress.
+    pub fn render_answer(&self, answer: &str, options: &Options) -> String {
+        if self.total.is_some() || self.current.is_none() {
+            return format!("\n{answer}\n");
+        }
+        let mut keys = Page::new(options);
+        prompt::write_keys(&mut keys);
+        format!("\n{answer}\n{}", keys.finish())
+    }
+
+    fn write_hint(&self, page: &mut Page) {
+        for paragraph in &self.hint {
+            page.text(0, WARNING, paragraph);
+        }
+    }
+
     /// Returns the lines that the command `watch` prints for the event `update`, which may be none.
     /// The lines are safe for a terminal.
     pub fn render(&mut self, update: Update<'_>, options: &Options) -> String {
@@ -44,7 +96,9 @@ impl Log {
             Update::Started(id, total) => {
                 *self = Self {
                     total: Some(total),
-                    ..Self::default()
+                    current: Some(id.clone()),
+                    is_hint_awaited: self.is_hint_awaited,
+                    ..Self::new(self.has_keys)
                 };
                 write_title(&mut page, &tr!("watch-started", exercise = id));
             }
@@ -67,21 +121,35 @@ impl Log {
                 let card = card.in_language(locale::current());
                 if let Some(exercise) = card.exercise(id) {
                     self.write_summary(&mut page, &card, exercise, options);
+                    self.hint = prompt::hint(&card, exercise);
                 }
             }
             Update::Cancelled => page.text(0, WARNING, &tr!("watch-cancelled")),
             // A fault of the host or the grader is printed on standard error, not here.
-            Update::Failed(_) => {}
-            Update::Waiting => {
+            Update::Failed(_) => self.hint = vec![tr!("watch-hint-errors")],
+            Update::Waiting(overview) => {
                 self.total = None;
-                page.text(0, DIM, &tr!("watch-waiting"));
+                if std::mem::take(&mut self.is_hint_awaited) {
+                    self.write_hint(&mut page);
+                    page.blank();
+                }
+
+                prompt::write_overview(&mut page, overview);
+                if self.has_keys {
+                    prompt::write_keys(&mut page);
+                } else {
+                    page.text(0, DIM, &tr!("watch-waiting"));
+                }
             }
         }
 
         let text = page.finish();
         // A finished page always ends with a line break, even if nothing was written.
         let is_empty = text == "\n";
-        let starts_paragraph = matches!(update, Update::Started(..) | Update::Finished(..));
+        let starts_paragraph = matches!(
+            update,
+            Update::Started(..) | Update::Finished(..) | Update::Waiting(_)
+        );
         if is_empty {
             String::new()
         } else if starts_paragraph {
@@ -98,18 +166,20 @@ impl Log {
     }
 
     /// Records the result of a check in watch mode, and lists the check if it was fixed, broke or
-    /// still fails. After a few checks with the same kind of `change`, an ellipsis stands for the
-    /// rest.
+    /// is the first that still fails. After a few checks with the same kind of `change`, an
+    /// ellipsis stands for the rest.
     fn write_check(&mut self, page: &mut Page, record: &CheckRecord, change: Change) {
         // A grading has two phases: the public checks and stored counterexamples, and then the
         // other checks. Count the results of the current phase that have the same kind of change.
         let phase = &self.checked[self.phase_start..];
         let earlier_with_same_change = phase.iter().filter(|(_, other)| *other == change).count();
+        let has_failure = self.checked.iter().any(|(_, it)| *it == Change::Failing);
         self.checked.push((record.id.to_string(), change));
 
         let (style, label) = match change {
             Change::Fixed => (PASSED, tr!("watch-fixed")),
             Change::Broke => (FAILED.bold(), tr!("watch-broke")),
+            Change::Failing if has_failure => return,
             Change::Failing => (FAILED, tr!("watch-failing")),
             Change::None => return,
         };
@@ -123,14 +193,14 @@ impl Log {
         // Only the first check that broke, and the first that still fails, show their reason.
         let is_first_failure = change != Change::Fixed && earlier_with_same_change == 0;
         if is_first_failure {
-            for row in Facts::of_record(record)
+            for row in Facts::of_record(record, "")
                 .rows()
                 .iter()
                 .take(MAX_REASON_LINES)
             {
-                page.clipped(10, DIM, &row.line());
+                page.excerpt(4, DIM, &row.line(), 2);
             }
-            lints::write(page, 10, &record.findings, 1);
+            lints::write(page, 4, &record.findings, 1);
         }
     }
 

@@ -5,7 +5,7 @@
 //!
 //! A missing completion alone leaves no gate undecided, so that deleting a stub gains nothing.
 
-use crate::scorecard::{ExerciseScore, Scorecard};
+use crate::scorecard::{ExerciseScore, Scorecard, State};
 use moulinette_model::gate::{Gate, GateCause, GateOutcome, GateResult};
 use moulinette_model::ids::{CheckId, ExerciseId};
 use moulinette_model::points::Points;

@@ -402,9 +402,9 @@ pub struct RequirementScore {
     pub id: String,
     /// The requirement's title and first sentences. The statement has the full wording.
     pub text: String,
-    /// The `text` in other languages, where it differs.
+    /// The title and the full wording in other languages, where they differ.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    pub(crate) text_translations: Translations,
+    pub text_translations: Translations,
     /// Whether the requirement only lists items that the checks of other requirements call. Such a
     /// requirement is unmet only if one of its checks does not compile.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]

@@ -44,7 +44,7 @@ fn grade_prints_the_report_of_the_readme() {
         .stdout;
 
     // The lines with numbers of points depend on the rubric, which instructors edit.
-    let counterexample = report.lines().skip_while(|line| !line.contains("rule:"));
+    let counterexample = report.lines().skip_while(|line| !line.contains("call:"));
     let lines: Vec<_> = counterexample
         .take_while(|line| !line.contains("Also:"))
         .collect();
@@ -114,7 +114,10 @@ fn show_prints_the_statement() {
     let statement = fs::read_to_string(repository().join("exercises/ex00/statement.md")).unwrap();
     let title = statement.lines().next().unwrap();
 
-    assert_contains(&moulinette(["show", "ex00"]).expect(0).stdout, title);
+    let shown = moulinette(["show", "ex00"]).expect(0).stdout;
+
+    assert_contains(&shown, title);
+    assert!(!shown.contains(FAILED_CHECK), "{shown}");
 }
 
 #[test]

@@ -9,9 +9,10 @@ use std::thread;
 use std::time::Duration;
 
 use nix::pty::{Winsize, openpty};
+use nix::sys::termios::tcgetattr;
 
 use crate::support::{
-    PROGRAM, Sample, Watcher, cache, command, copy, finish, moulinette, names, scratch,
+    PROGRAM, Sample, Site, Watcher, cache, command, copy, finish, moulinette, names, scratch,
 };
 
 /// The faulty line of the sample, and its correction.
@@ -119,6 +120,59 @@ fn a_terminal_shows_what_each_save_fixed_and_broke() {
         log.contains("ex00: graded"),
         "watch mode filled the cache: {log}"
     );
+}
+
+/// Returns a site with a course of three labs, and with `work` that solves only the first lab.
+fn three_labs() -> Site {
+    let site = Site::new();
+    for lab in ["lab1", "lab2", "lab3"] {
+        let work = if lab == "lab1" { "1 + 1" } else { "todo!()" };
+        for (folder, body) in [("starters", "todo!()"), ("solutions", "2"), ("work", work)] {
+            let manifest = format!("[package]\nname = '{lab}'\nedition = '2024'");
+            site.write(&format!("{folder}/{lab}/Cargo.toml"), manifest);
+            let code = format!("pub fn two() -> u8 {{ {body} }}");
+            site.write(&format!("{folder}/{lab}/src/lib.rs"), code);
+        }
+        let test = format!("#[test] fn two() {{ assert_eq!({lab}::two(), 2); }}");
+        site.write(&format!("solutions/{lab}/tests/two.rs"), test);
+    }
+    site.run("new course course --starters starters --solutions solutions")
+        .expect(0);
+    site
+}
+
+#[test]
+fn keys_lead_through_the_unfinished_exercises() {
+    let site = three_labs();
+    let pty = openpty(None, None).unwrap();
+    let settings = tcgetattr(&pty.slave).unwrap();
+    let mut keyboard = File::from(pty.master);
+    let mut watch = site.command("watch work --course course");
+    watch
+        .stdin(pty.slave.try_clone().unwrap())
+        .stdout(pty.slave.try_clone().unwrap());
+
+    let mut watcher = Watcher::start(watch, keyboard.try_clone().unwrap());
+    watcher.expect(&["finished: 1 of 3", "lab2/src/lib.rs", "Waiting"]);
+    for (key, answer) in [
+        (b"h", "no hint"),
+        (b"s", "Exemptions"),
+        (b"n", "Checking lab3"),
+        (b"n", "Checking lab2"),
+    ] {
+        keyboard.write_all(key).unwrap();
+        watcher.expect(&[answer, "Waiting"]);
+    }
+    keyboard.write_all(b"q").unwrap();
+    assert!(watcher.child.wait().unwrap().success());
+    assert_eq!(
+        tcgetattr(&pty.slave).unwrap().local_flags,
+        settings.local_flags
+    );
+
+    let again = Watcher::piped(site.command("watch work --course course"));
+    let seen = again.expect(&["Checking lab2", "finished: 1 of 3"]);
+    assert!(!seen.contains("Checking lab1"), "{seen}");
 }
 
 #[test]

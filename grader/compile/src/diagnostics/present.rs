@@ -4,6 +4,8 @@ use std::path::Path;
 
 use super::excerpt::{own_file, trim, without_directory};
 use super::{Level, Message, plain};
+use moulinette_model::locale::msg;
+use moulinette_model::message;
 use moulinette_model::run_results::CompileError;
 use moulinette_model::verdict::{Finding, FindingKind};
 
@@ -13,40 +15,11 @@ const MAX_ERRORS: usize = 8;
 /// Maximum number of findings of each kind.
 const MAX_FINDINGS: usize = 200;
 
-/// Maximum length of a finding, in characters.
+/// Maximum length of a warning's text, and of its advice, in characters.
 const MAX_FINDING_CHARS: usize = 400;
 
-/// Advice for common lints.
-const REMEDIES: &[(&str, &str)] = &[
-    (
-        "dead_code",
-        "use it, make it public if the statement asks for it, or remove it if no test needs it",
-    ),
-    ("deprecated", "use the suggested replacement"),
-    (
-        "missing_docs",
-        "write a `///` comment above it that says what it is for",
-    ),
-    (
-        "unreachable_code",
-        "remove it, or fix the control flow before it",
-    ),
-    (
-        "unreachable_patterns",
-        "remove the arm, or move it before the one that covers it",
-    ),
-    (
-        "unused_assignments",
-        "remove the assignment, or read the value",
-    ),
-    ("unused_imports", "remove the import"),
-    (
-        "unused_must_use",
-        "handle the value, or ignore it explicitly with `let _ =`",
-    ),
-    ("unused_mut", "remove `mut`"),
-    ("unused_variables", "use it, or let its name start with `_`"),
-];
+/// The compiler's message for a crate without documentation, which has no code of its own.
+const UNDOCUMENTED_CRATE: &str = "missing documentation for the crate";
 
 /// Returns the first few errors among the compiler's `messages`, with their source excerpts. Paths
 /// are made relative to `directory`, which holds the student's files.
@@ -107,29 +80,37 @@ fn finding(message: &Message, directory: &Path) -> Option<Finding> {
         _ => FindingKind::Warning,
     };
 
-    let text = format!("{}: {}", message.text, remedy(message));
     Some(Finding {
         kind,
         rule: rule.to_owned(),
         file,
         line,
         column,
-        message: plain(&text, MAX_FINDING_CHARS).into(),
+        message: describe(message),
     })
 }
 
-/// Returns advice on how to fix a compiler warning: our own text for common lints, or else the
-/// compiler's first `help:` line, or else a general hint.
-fn remedy(message: &Message) -> String {
-    if let Some((_, advice)) = REMEDIES.iter().find(|(lint, _)| *lint == message.code) {
-        (*advice).to_owned()
-    } else if let Some(help) = message.help.first() {
-        help.clone()
-    } else if message.code.is_empty() {
-        "fix this warning".to_owned()
-    } else {
-        format!("see the documentation of the lint `{}`", message.code)
-    }
+/// Returns the text of a compiler warning with advice on how to fix it: our own advice for common
+/// lints, or else the compiler's first `help:` line, or else a general hint.
+fn describe(warning: &Message) -> message::Message {
+    let text = plain(&warning.text, MAX_FINDING_CHARS);
+    let remedy = match (warning.code.as_str(), warning.help.first()) {
+        ("missing_docs", _) if text == UNDOCUMENTED_CRATE => return msg!("docs-of-crate"),
+        ("missing_docs", _) => return msg!("docs-of-item", text = text),
+        ("dead_code", _) => msg!("remedy-dead-code"),
+        ("deprecated", _) => msg!("remedy-deprecated"),
+        ("unreachable_code", _) => msg!("remedy-unreachable-code"),
+        ("unreachable_patterns", _) => msg!("remedy-unreachable-pattern"),
+        ("unused_assignments", _) => msg!("remedy-unused-assignment"),
+        ("unused_imports", _) => msg!("remedy-unused-import"),
+        ("unused_must_use", _) => msg!("remedy-unused-result"),
+        ("unused_mut", _) => msg!("remedy-unused-mut"),
+        ("unused_variables", _) => msg!("remedy-unused-variable"),
+        (_, Some(help)) => plain(help, MAX_FINDING_CHARS).into(),
+        ("", None) => msg!("remedy-warning"),
+        (name, None) => msg!("remedy-lint", name = name),
+    };
+    msg!("labelled", label = text, text = remedy)
 }
 
 /// Returns the file, line and column of the most relevant location of a compiler `message` in the

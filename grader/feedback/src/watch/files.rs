@@ -6,7 +6,7 @@
 use std::ffi::OsStr;
 use std::io;
 use std::path::{Path, PathBuf};
-use std::time::{Duration, SystemTime};
+use std::time::Duration;
 
 use inotify::{EventMask, Inotify, WatchMask};
 use tokio::io::unix::AsyncFd;
@@ -104,14 +104,6 @@ fn read_events(inotify: &mut Inotify) -> io::Result<EventMask> {
         }
     }
     Ok(kinds)
-}
-
-/// Returns the latest modification time of the Rust files in `folder`.
-pub(super) fn last_edit(folder: &Path) -> Option<SystemTime> {
-    let sources = walk(folder).filter(|entry| entry.path().extension() == Some("rs".as_ref()));
-    sources
-        .filter_map(|entry| entry.metadata().ok()?.modified().ok())
-        .max()
 }
 
 fn walk(root: &Path) -> impl Iterator<Item = DirEntry> {

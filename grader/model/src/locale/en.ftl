@@ -264,6 +264,99 @@ hint-reread-statement = Reread requirement { $requirement } in the statement.
 hint-race = Hint: this is a race. The calls are right one after the other, and wrong if one interrupts the other. Look for a value that is read under a lock, and used after that lock is released.
 hint-concepts = Course concepts to review: { $concepts }.
 
+# The sentences that judges, the sandbox and libtest report as English text; see phrases.rs. The
+# first match wins. A variable whose name ends in `phrase` must be empty, or a phrase of this list.
+runtime-phrases =
+    .todo = panicked: not yet implemented{ $text }
+    .unwrap = panicked: called `Option::unwrap()` on a `None` value{ $place }
+    .unwrap-error = panicked: called `Result::unwrap()` on an `Err` value: { $text }
+    .index = panicked: index out of bounds: the len is { $length } but the index is { $index }
+    .overflow = panicked: attempt to { $operation } with overflow{ $place }
+    .division = panicked: attempt to divide by zero{ $place }
+    .not-equal-because = assertion `left == right` failed: { $text }
+    .equal-because = assertion `left != right` failed: { $text }
+    .panic = panicked: { $text }
+    .unavailable = unavailable: { $text }
+    .not-equal = assertion `left == right` failed{ $text }
+    .equal = assertion `left != right` failed{ $text }
+    .assertion = assertion failed: { $text }
+    .no-panic = test did not panic as expected{ $place_phrase }
+    .other-panic = panic did not contain expected string
+    .placeholder = a placeholder is not the expected panic: { $text }
+    .repeated = it passed only when repeated, and no fault of the host was seen; at first: { $phrase }
+    .no-return = `{ $call }` did not return: { $phrase }
+    .unchecked = the code could not be checked: { $phrase }
+    .unfinished-because = did not finish: { $phrase }
+    .unfinished = did not finish
+    .deadlock = deadlock: every thread is blocked (look for a lock taken twice, a lost wake-up or a very long sleep)
+    .cpu = CPU time limit exceeded (look for an endless loop or very slow code)
+    .idle = timed out while waiting (look for a deadlock or a condition that never becomes true)
+    .total-time = the test cases of this check exceeded their total time limit
+    .own-timeout = exceeded its own `#[timeout]`
+    .stack = stack overflow (look for endless or very deep recursion)
+    .disk = too much was written to disk: the limit is { $size } MiB, or { $count } files and folders, nested at most { $depth } deep
+    .statics = cannot start: its statics or thread-locals are larger than the memory it may use
+    .reply = sent an invalid or oversized reply to the grader
+    .early-exit = exited before the test finished
+    .exit = exited with status { $status }
+    .signal = was killed by signal { $signal }
+    .stalled = stopped making progress
+    .suspended = was suspended by a signal and not continued
+    .cpu-used = used up its cpu time
+    .slow = took too long
+    .memory = ran out of memory
+    .output = printed too much
+    .threads = started too many processes or threads
+    .written = wrote too much to disk
+    .failed = the test failed
+    .cargo = runs `cargo { $command }`, but tests can only build and run their own package
+    .test = the test { $phrase }
+    .judge = the process that ran this check { $phrase }
+    .process = the process { $phrase }
+    .program = the program { $phrase }
+    .tool = the tool { $phrase }
+    .refused = a thread could not be started
+    .thread-limit = { $phrase }: this exercise allows { $count } threads at once, and { $size } MiB of memory including their stacks
+    .secret = this test is secret, so its message is not shown
+    .no-program = the submission has no program `{ $name }`
+    .large-output = the output is too large: an answer has at most { $size } MiB
+    .outside-tests = `cargo test` fails, because code outside the tests does not compile: { $text }
+    .none-compiles = none of the other checks compiles with the submission
+    .build = the submission does not compile
+    .optimised-build = the submission does not compile without debug assertions
+    .missing = the exercise was not submitted
+    .rejected = the submission was refused; see its findings
+    .no-verdict = the check gave no verdict
+    .accepted = an answer that meets the requirement
+    .consistent = values that agree with the earlier calls
+    .inconsistent = the returned values are inconsistent: { $text }
+    .progress = progress, because no fault occurs
+    .no-progress = An implementation that makes no progress fails this property.
+    .one-leader = at most one leader per term
+    .two-leaders = { $first } and { $second } both lead term { $term }
+    .equal-logs = equal logs up to index { $index }, where both have term { $term }
+    .first-replica = { $value }, as on the replica that was read first
+    .elements = a result that matches the elements { $values }
+    .winner = the write that won in an earlier read
+    .received = a value that was written here and has reached this replica
+    .latest = the latest write that this replica has received
+    .replaced = { $value }, which a later write replaced
+    .present = a value, because this replica has received a write that no removal overrides
+    .any-order = { $value }, whichever thread runs first
+    .either = { $phrase }, or { $other_phrase }
+    .order = { $value } if thread { $thread } runs first
+    .preempted = thread { $thread }: runs until it is preempted{ $place_phrase }
+    .waits = thread { $thread }: runs until it has to wait{ $place_phrase }
+    .ends = thread { $thread }: runs to its end
+    .place = {" "}at { $place }
+    .uncontrolled = the order of the threads cannot be controlled, because an operation keeps blocking in a system call or computing for a long time
+    .workload = the workload `{ $name }` with size { $size }
+    .same-result = the same result as the reference in every repetition
+    .later-result = the first result is right, but a later one differs
+    .wrong-result = Code that returns wrong results is not measured.
+    .coarse-clock = not measured: this host's CPU clock is too coarse; grade on another host
+    .still-clock = not measured: the CPU clock did not advance
+
 ## Terminal summary and explain
 
 details-and-hints = Details and hints: { $command }
@@ -289,7 +382,9 @@ lines-omitted =
        *[other] { $count } lines omitted
     }
 other-undocumented = and { $count } more without documentation; `#![warn(missing_docs)]` lists them all
+calls-heading = the calls that lead there:
 same-cause = Same cause: { $names }
+original-rule = In the author's words: { $text }
 one-check-in-full = One check in full: { $command }
 run-public-test = Run it in your crate: { $command }
 finding-note = note: { $text }
@@ -412,6 +507,19 @@ watch-all-broke = Broke { $count }: { $checks }
 watch-more-errors = Errors not shown: { $count }
 watch-cancelled = Cancelled, because a file changed.
 watch-waiting = Waiting for you to save an exercise. Press Ctrl-C to stop.
+watch-keys = Waiting for you to save, or to press a key:
+watch-key-hint = hint
+watch-key-statement = statement
+watch-key-next = next exercise
+watch-key-quit = quit
+watch-overview = Exercises finished: { $done } of { $total }
+watch-current = Current exercise: { $path }
+watch-finished = { $exercise } is finished. Go on to the next exercise.
+watch-all-finished = All finished. For your mark, run: { $command }
+watch-hint-pending = The hint will follow when the checks have run.
+watch-hint-errors = Fix the errors above first, starting with the first one.
+watch-hint-solved = All checks pass, so there is no hint.
+watch-hint-none = The course has no hint for this failure. Press s for the statement.
 
 ## Statements, list and show
 
@@ -443,6 +551,7 @@ none = none
 allowed-crates = Allowed crates: { $crates }.
 permissions = Exemptions from `moulinette policy`: { $modules }.
 checks-heading = Checks
+checks-on-request = List the checks: { $command }
 checks-without-requirement = Other checks
 ignored-tests = Tests with `#[ignore]` are graded too. Run them with `cargo test -- --include-ignored`.
 public-cases = Your program is run on the inputs in `cases/`. It must print the expected output, and exit with the expected status.
@@ -578,6 +687,19 @@ lint-unformatted = this is not formatted as `cargo fmt` would
 lint-unformattable = rustfmt cannot format this: { $reason }
 lint-no-progress = this counts once your code passes a test that the starter fails
 lint-untouched = there is no code of your own to check yet
+docs-of-crate = missing documentation for the crate: start the file with a `//!` comment that says what the crate is for
+docs-of-item = { $text }: write a `///` comment above it that says what it is for
+remedy-dead-code = use it, make it public if the statement asks for it, or remove it if no test needs it
+remedy-deprecated = use the suggested replacement
+remedy-unreachable-code = remove it, or fix the control flow before it
+remedy-unreachable-pattern = remove the arm, or move it before the one that covers it
+remedy-unused-assignment = remove the assignment, or read the value
+remedy-unused-import = remove the import
+remedy-unused-result = handle the value, or ignore it explicitly with `let _ =`
+remedy-unused-mut = remove `mut`
+remedy-unused-variable = use it, or let its name start with `_`
+remedy-warning = fix this warning
+remedy-lint = see the documentation of the lint `{ $name }`
 sandbox-off = graded without a sandbox: the submission had the same access as the grader
 sandbox-host-loopback = graded with `--allow-host-loopback`: network exercises could reach the host's network; { $incomplete }
 sandbox-incomplete = the sandbox was not complete: { $layers }

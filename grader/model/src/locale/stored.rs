@@ -9,7 +9,7 @@ use crate::message::Message;
 
 /// The number of levels of nested messages that are translated. The limit bounds the work on a
 /// scorecard that somebody has edited.
-const MAX_DEPTH: usize = 4;
+const MAX_DEPTH: usize = 6;
 
 /// Creates the message `id` with its English text. `args` holds the name and value of each
 /// variable. This implements `msg!`. An unknown ID, which the tests rule out, becomes the text.

@@ -146,3 +146,50 @@ fn a_message_of_another_version_is_shown_in_english() {
     assert_eq!(in_french(&renamed), "it is larger than 1 KiB");
     assert_eq!(in_french(&changed), "it is larger than 2 KiB");
 }
+
+/// A phrase that is reworded in the code would otherwise lose its translation unnoticed.
+#[test]
+fn every_runtime_phrase_is_in_the_code() {
+    let code = String::from_iter(code().split("\\\n").map(str::trim_start));
+    let starts_of_rust = [
+        "panicked: ",
+        "assertion ",
+        "test did not panic",
+        "panic did not",
+    ];
+
+    let mut missing = attributes("runtime-phrases", Language::English);
+    missing.retain(|phrase| !starts_of_rust.iter().any(|it| phrase.starts_with(it)));
+    missing.retain(|phrase| {
+        let (start, variables) = phrases::split(phrase);
+        !code.contains(start) || variables.iter().any(|(_, text)| !code.contains(text))
+    });
+    assert_eq!(missing, [""; 0]);
+}
+
+#[test]
+fn a_phrase_is_translated_only_as_a_whole() {
+    for (english, french) in [
+        (
+            "the test exited with status 3\nx",
+            "le test s'est arrêté avec le code 3\nx",
+        ),
+        (
+            "panicked: took too long {$text}",
+            "panique : took too long {$text}",
+        ),
+        (
+            "1 if thread 1 runs first, or 2 if thread 2 runs first",
+            "1 si le thread 1 commence, ou 2 si le thread 2 commence",
+        ),
+        (
+            "thread 1: runs until it has to wait at a.rs:3",
+            "thread 1 : s'exécute, puis doit attendre à a.rs:3",
+        ),
+        ("the test of time", "the test of time"),
+        ("\"took too long\"", "\"took too long\""),
+    ] {
+        assert_eq!(with(Language::French, || translate_phrase(english)), french);
+        assert_eq!(translate_phrase(english), english);
+    }
+}

@@ -7,8 +7,8 @@ use moulinette_score::scorecard::{ExerciseScore, Scorecard};
 
 use crate::failures::Failure;
 use crate::page::{BOLD, DIM, FAILED, PLAIN, Page, WARNING};
-use crate::reason::{self, Label, Row};
-use crate::{escape, lints, values, view};
+use crate::reason::{self, Facts, Label};
+use crate::{lints, values, view};
 
 /// The most lines that are shown of a finding or a compiler error.
 const MAX_CODE_LINES: usize = 6;
@@ -227,6 +227,7 @@ fn write_calls(page: &mut Page, example: &Counterexample, is_race: bool) {
         return;
     }
 
+    page.text(2, DIM, &tr!("calls-heading"));
     let omitted = steps.len() - shown;
     if omitted > 0 {
         let remark = tr!("lines-omitted", count = omitted);
@@ -257,15 +258,9 @@ fn write_reason(
     exercise: &ExerciseScore,
     failure: &Failure<'_>,
 ) {
-    let mut rows = view::rows(card, exercise, failure.first());
-
-    // The summary states no requirements, so a check without a sentence gets its requirement's.
-    let has_rule = rows.iter().any(|row| row.label == Label::Rule);
-    if !has_rule && let Some(requirement) = failure.requirement(exercise) {
-        let text = escape::line(&view::on_one_line(&requirement.text));
-        let label = Label::Rule;
-        rows.insert(0, Row { label, text });
-    }
+    let check = failure.first();
+    let rule = view::rule(exercise, check);
+    let rows = Facts::of_score(check, &rule, view::measurement(card, exercise, check)).rows();
 
     let style = if failure.is_inconclusive() {
         WARNING
@@ -279,11 +274,15 @@ fn write_reason(
     let values = values::fit_rows(&rows, &mut lines, value_width);
 
     let mut further_lines = 0;
+    let mut is_rule = false;
     for (index, (row, line)) in rows.iter().zip(&lines).enumerate() {
         let is_further = matches!(row.label, Label::Continued | Label::Remark);
         further_lines += usize::from(is_further);
+        is_rule = row.label == Label::Rule || (is_rule && row.label == Label::Continued);
 
-        if values.contains(&index) {
+        if is_rule {
+            page.excerpt(indent, PLAIN, line, usize::MAX);
+        } else if values.contains(&index) {
             page.excerpt(indent, row.style(style), line, usize::MAX);
         } else if !is_further || further_lines <= MAX_FURTHER_LINES {
             page.excerpt(indent, row.style(style), line, MAX_WRAPPED_LINES);

@@ -84,3 +84,18 @@ fn explain_translates_hints_and_the_labels_of_a_violation() {
         "{text}"
     );
 }
+
+#[test]
+fn a_translated_requirement_replaces_the_sentence_of_a_check() {
+    let mut card = student();
+    for requirement in &mut card.exercises[0].requirements {
+        requirement.text_translations = [(Language::French, "Tout est listé".to_owned())].into();
+    }
+
+    for format in FORMATS.into_iter().filter(|it| *it != Format::Json) {
+        let text = locale::with(Language::French, || render(&card, format));
+
+        assert!(text.contains("Tout est listé"), "{format:?}: {text}");
+        assert!(!text.contains("All nodes are listed"), "{format:?}: {text}");
+    }
+}

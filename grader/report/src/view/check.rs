@@ -1,7 +1,7 @@
 //! Wording about one check: its failure, requirements, measurement and counterexample.
 
 use moulinette_model::advise;
-use moulinette_model::locale::tr;
+use moulinette_model::locale::{self, tr, translate_phrase};
 use moulinette_model::run_results::{Counterexample, CounterexampleStep, Measurement};
 use moulinette_score::scorecard::{CheckScore, ExerciseScore, RequirementScore, Scorecard};
 
@@ -133,10 +133,40 @@ pub fn hint(
     lines
 }
 
-/// Returns the rows that tell the outcome of `check`: the author's sentence, the expected outcome,
-/// the actual outcome and the line.
+/// Returns the rows that tell the outcome of `check`, for a report that also states its [`subject`].
 pub(crate) fn rows(card: &Scorecard, exercise: &ExerciseScore, check: &CheckScore) -> Vec<Row> {
-    Facts::of_score(check, measurement(card, exercise, check)).rows()
+    let is_subject = is_translated(exercise, check) && candidates(exercise, check).len() == 1;
+    let rule = if is_subject || sentence(check).is_empty() {
+        String::new()
+    } else {
+        rule(exercise, check)
+    };
+    Facts::of_score(check, &rule, measurement(card, exercise, check)).rows()
+}
+
+/// Returns the rule that `check` tests: the sentence of its author, or else its requirements, one
+/// on each line. That sentence exists in one language only, so translated requirements replace it.
+pub(crate) fn rule(exercise: &ExerciseScore, check: &CheckScore) -> String {
+    let likely = suspects(exercise, check);
+    if is_translated(exercise, check) {
+        return Vec::from_iter(likely.into_iter().map(requirement)).join("\n");
+    }
+
+    match (sentence(check), candidates(exercise, check).as_slice()) {
+        ("", [only]) => on_one_line(&only.text),
+        (sentence, _) => sentence.to_owned(),
+    }
+}
+
+/// Returns the author's sentence on the outcome of `check`, which may be empty.
+pub(crate) fn sentence(check: &CheckScore) -> &str {
+    reason::sentence(check.reason.as_deref(), &check.summary)
+}
+
+/// Returns whether the reader gets a translation of the requirements of `check`.
+pub(crate) fn is_translated(exercise: &ExerciseScore, check: &CheckScore) -> bool {
+    let mut tested = candidates(exercise, check).into_iter();
+    tested.any(|it| it.text_translations.contains_key(&locale::current()))
 }
 
 /// Returns the figures of `check`, if it is a budget that was measured.
@@ -158,9 +188,9 @@ pub fn steps(example: &Counterexample) -> impl Iterator<Item = String> {
 /// actual values as Rust comments.
 pub fn step(step: &CounterexampleStep) -> Vec<String> {
     let call = escape::line(&step.call);
-    let actual = escape::line(&step.actual);
+    let actual = escape::line(&translate_phrase(&step.actual));
     let expected = match &step.expected {
-        Some(expected) => escape::line(expected),
+        Some(expected) => escape::line(&translate_phrase(expected)),
         None if actual.is_empty() => return vec![call],
         None => return vec![format!("{call}  // {actual}")],
     };

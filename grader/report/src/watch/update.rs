@@ -1,5 +1,7 @@
 //! The events of watch mode.
 
+use std::collections::BTreeSet;
+use std::path::Path;
 use std::time::Duration;
 
 use moulinette_model::ids::ExerciseId;
@@ -34,7 +36,20 @@ pub enum Update<'a> {
     /// The grading was stopped by a fault of the host or the grader, which the text describes.
     Failed(&'a str),
     /// No grading is in progress or due.
-    Waiting,
+    Waiting(Overview<'a>),
+}
+
+/// The student's progress through the watched exercises.
+#[derive(Debug, Clone, Copy)]
+pub struct Overview<'a> {
+    /// The exercise that was graded last.
+    pub current: &'a ExerciseId,
+    /// The root file of that exercise, relative to the submission.
+    pub file: &'a Path,
+    /// The exercises that are known to be finished.
+    pub finished: &'a BTreeSet<ExerciseId>,
+    /// The number of exercises.
+    pub total: usize,
 }
 
 /// How a check's result compares with its previous result in watch mode.

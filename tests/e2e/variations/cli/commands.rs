@@ -60,21 +60,28 @@ fn exercises_are_named_as_arguments_or_with_an_option() {
 #[ignore = "starts the program for each exercise"]
 fn show_gives_the_statement_and_the_checks_of_each_requirement() {
     for id in exercises_below("exercises") {
-        let shown = moulinette(["show", &id]).expect(0).stdout;
+        let mut show = command();
+        show.args(["show", &id, "--checks"]).env("COLUMNS", "60");
+        let shown = finish(show).expect(0).stdout;
+        assert!(shown.lines().all(|it| it.chars().count() <= 60), "{shown}");
+
         let statement =
             fs::read_to_string(repository().join(format!("exercises/{id}/statement.md")))
                 .expect("an exercise has a statement");
+        let unwrapped = String::from_iter(shown.split_whitespace());
         for line in statement.lines() {
-            assert_eq!(
-                shown.contains(line),
-                !line.starts_with("{{"),
-                "{id}: {line}"
-            );
+            let is_markup = line.starts_with("{{") || line.trim_start().starts_with("```");
+            for word in line.split(|c: char| !c.is_alphabetic()) {
+                assert!(is_markup || unwrapped.contains(word), "{id}: {word}");
+            }
         }
+
         let (_, checks) = shown
             .split_once("Checks by requirement")
             .expect("a list of checks");
-        for part in ["\nR1 (", " 5.4.", "  spec/", "  hidden/"] {
+        let lists = checks.matches("\n\n- ").count();
+        assert!(checks.matches("\n\nR").count() <= lists, "{checks}");
+        for part in ["\nR1 (", " 5.4.", "- `spec/", "- `hidden/"] {
             assert!(checks.contains(part), "{id}: {checks}");
         }
     }

@@ -20,7 +20,8 @@ fn the_option_wins_over_the_locale_variables_in_their_order() {
         (["C", "", ""], "--lang en --lang fr", french),
     ] {
         let mut show = command();
-        show.args(["show", "ex00"]).args(option.split_whitespace());
+        show.args(["show", "ex00", "--checks"])
+            .args(option.split_whitespace());
         show.envs(["LC_ALL", "LC_MESSAGES", "LANG"].into_iter().zip(values));
         let text = finish(show).expect(0).stdout;
         assert!(text.contains(expected), "{values:?} {option}");

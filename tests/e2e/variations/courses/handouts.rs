@@ -121,9 +121,10 @@ fn a_repository_builds_with_path_crates_data_and_repeated_names() {
         names(&example.path().join("handout/kit/lists")),
         ["index.json"]
     );
-    let shown = student(&example, "show lists").expect(0).stdout;
+    let shown = student(&example, "show lists --checks").expect(0).stdout;
     assert!(
-        shown.contains("Allowed crates: `support`.") && shown.contains("Checks\n  spec/doubles"),
+        shown.contains("Allowed crates: `support`.")
+            && shown.contains("Checks\n\n- `spec/doubles`"),
         "{shown}"
     );
 

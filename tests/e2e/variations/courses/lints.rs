@@ -465,3 +465,32 @@ fn rubric_check_shows_the_shares_and_warns_of_lints_under_star() {
         checked.stderr
     );
 }
+
+#[test]
+fn a_critical_ban_counts_the_loops_of_a_starter_that_must_be_rewritten() {
+    let lints = "lint = [{ id = 'own', forbid = ['for'], include_starter = true }]";
+    let Some(course) = with_lints(lints) else {
+        return;
+    };
+    let starter = SOLUTION.replace("    values", "    for _ in values {}\n    values");
+    let rubric = "exercise = 'lists'\ncritical = ['lint/own']\ncritical_cap = 10
+        criterion = [{ id = 'all', title = 'All', points = 100, checks = ['*'] }]
+        penalties.missing_docs = { each = 1, cap = 5 }";
+    course.write(
+        "course",
+        &[
+            ("templates/lists/src/lib.rs", &starter),
+            ("rubrics/lists.toml", rubric),
+        ],
+    );
+    course.write("student/lists", &[("src/lib.rs", &starter)]);
+
+    let card = course.run("grade student --format json").expect(0).json();
+
+    let exercise = &card["exercises"][0];
+    assert_eq!(exercise["cap"]["checks"][0], "lint/own", "{exercise}");
+    assert!(
+        exercise["findings"].to_string().contains("`//!`"),
+        "{exercise}"
+    );
+}

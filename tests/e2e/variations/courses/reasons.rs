@@ -87,9 +87,10 @@ fn failures_have_a_sentence_two_outcomes_and_a_line() {
         ("cheap_middle", "at:       src/lib.rs:4"),
         (
             "cheap_length",
-            "copied.\n    expected: no memory allocation",
+            "per call\n    rule:     the list is never copied.",
         ),
-        ("no_place", "is empty.\n    call:     fn no_place()"),
+        ("no_place", "\n    call:     fn no_place()"),
+        ("no_place", "is empty.\n"),
         (
             "no_place",
             "\"src\"\n    right:    \"\"\n    test:     tests/all.rs:3",

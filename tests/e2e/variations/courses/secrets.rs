@@ -123,7 +123,7 @@ fn only_output_for_the_staff_quotes_a_secret_test() {
         ("replay out/json student --check counts", 1),
         ("cohort uploads --output class", 0),
         ("init out/work", 0),
-        ("show lists", 0),
+        ("show lists --checks", 0),
     ] {
         printed += &format!("{:?}", example.run(arguments).expect(status));
     }

@@ -1,0 +1,77 @@
+//! The lines that watch mode shows between gradings: the progress, the keys and the hint.
+
+use moulinette_model::command_line;
+use moulinette_model::locale::tr;
+use moulinette_score::scorecard::{ExerciseScore, Scorecard, State};
+
+use super::update::Overview;
+use crate::page::{BOLD, DIM, PASSED, PLAIN, Page};
+use crate::{failures, view};
+
+/// The greatest width of the progress bar, in columns.
+const MAX_BAR_CELLS: usize = 30;
+
+/// Writes a progress bar, and the next thing to do.
+pub(super) fn write_overview(page: &mut Page, overview: Overview<'_>) {
+    let Overview {
+        current,
+        file,
+        finished,
+        total,
+    } = overview;
+    let count = tr!("watch-overview", done = finished.len(), total = total) + "  ";
+    let room = page.width.saturating_sub(count.chars().count());
+    let cells = room.min(MAX_BAR_CELLS);
+    let full = cells * finished.len() / total.max(1);
+    page.row(&[
+        (BOLD, &count),
+        (PASSED, &"█".repeat(full)),
+        (DIM, &"░".repeat(cells.saturating_sub(full))),
+    ]);
+
+    if !finished.contains(current) {
+        page.text(0, PLAIN, &tr!("watch-current", path = file.display()));
+    } else if finished.len() < total {
+        page.text(0, PASSED, &tr!("watch-finished", exercise = current));
+    } else {
+        let command = command_line::grade_again();
+        page.text(0, PASSED, &tr!("watch-all-finished", command = command));
+    }
+}
+
+/// Writes the keys and their meanings.
+pub(super) fn write_keys(page: &mut Page) {
+    page.text(0, DIM, &tr!("watch-keys"));
+    page.row(&[
+        (BOLD, "  h "),
+        (PLAIN, &tr!("watch-key-hint")),
+        (BOLD, "   s "),
+        (PLAIN, &tr!("watch-key-statement")),
+        (BOLD, "   n "),
+        (PLAIN, &tr!("watch-key-next")),
+        (BOLD, "   q "),
+        (PLAIN, &tr!("watch-key-quit")),
+    ]);
+}
+
+/// Returns the paragraphs of the hint on the first thing to fix in `exercise`.
+pub(super) fn hint(card: &Scorecard, exercise: &ExerciseScore) -> Vec<String> {
+    if exercise.state != State::Graded {
+        return vec![tr!("watch-hint-errors")];
+    }
+    let failures = failures::by_priority(exercise);
+    let Some(failure) = failures.first() else {
+        return vec![tr!("watch-hint-solved")];
+    };
+
+    let mut lines = Vec::new();
+    let has_course = true;
+    for requirement in failures::suspects(exercise, failure.first()) {
+        lines.push(view::requirement(requirement));
+        lines.extend(view::hint(card, exercise, requirement, has_course));
+    }
+    if lines.is_empty() {
+        lines.push(tr!("watch-hint-none"));
+    }
+    lines
+}
