@@ -70,9 +70,13 @@ impl<'a> Ours<'a> {
     }
 
     fn grade(&self, options: &[&str], exercise: Option<usize>) -> Result<Usage> {
-        let mut command = self
-            .program
-            .command(&["grade", "--quiet", "--fail-under", "99"]);
+        let mut command = self.program.command(&[
+            "grade",
+            "--quiet",
+            "--format=terminal",
+            "--fail-under",
+            "99",
+        ]);
         command
             .args(options)
             .arg(self.stage.submission())

@@ -26,6 +26,8 @@ impl Program {
     pub fn command(&self, arguments: &[&str]) -> Command {
         let mut command = Command::new(&self.path);
         command.args(arguments).arg("--cache-dir").arg(&self.cache);
+        // Inside this checkout, a build with another version of the course would refuse to grade.
+        command.current_dir(env::temp_dir());
         command
     }
 }

@@ -27,8 +27,8 @@ mod tests;
 
 use archives::Unsearchable;
 use passages::{Kind, Passages, normalize};
-pub(crate) use published::withhold_script_outputs;
 use published::{File, Published};
+pub(crate) use published::{ScriptOutputs, read_script_outputs, withhold_script_outputs};
 pub use summary::describe_files;
 
 /// The largest number of leaks that one error message lists.
@@ -116,7 +116,8 @@ pub(crate) fn require_none<'e>(
 ) -> Result<(), Leaks> {
     let mut leaks = Vec::new();
     for (package, kit) in exercises {
-        leaks.extend(find(course, package, kit));
+        let outputs = kit.map(|kit| read_script_outputs(kit, package));
+        leaks.extend(find(course, package, outputs.as_ref()));
     }
 
     if leaks.is_empty() {
@@ -128,9 +129,12 @@ pub(crate) fn require_none<'e>(
 
 /// Returns the *leaks* of one exercise: the files that students get and that contain text from a
 /// solution or another private file, or that cannot be searched. The files that `may_publish` in
-/// exercise.toml lists are not searched. If `kit` is given, the files that the build script has
-/// generated are searched too.
-pub(crate) fn find(course: &Course, package: &Package, kit: Option<&ExerciseKit>) -> Vec<Leak> {
+/// exercise.toml lists are not searched. The build script's `outputs` are searched if they are given.
+pub(crate) fn find(
+    course: &Course,
+    package: &Package,
+    outputs: Option<&ScriptOutputs>,
+) -> Vec<Leak> {
     // A handout has no solution, and was searched when it was written.
     if course.handout().is_some() {
         return Vec::new();
@@ -141,7 +145,7 @@ pub(crate) fn find(course: &Course, package: &Package, kit: Option<&ExerciseKit>
 
     // List the files that students get. `published.searched` has the files to search. Texts that
     // were written for students, such as the starter's code, are not among them.
-    let published = Published::collect(course, package, &solution, kit);
+    let published = Published::collect(course, package, &solution, outputs);
 
     // Prepare a search for the exercise's own solution. Add a search for each other exercise whose
     // solution resembles these files in a quick comparison.

@@ -324,6 +324,9 @@ impl Writer<'_> {
             }
             let text = fill(&template.translate(), placeholders);
             self.create(name, text.as_bytes())?;
+            if name == ".gitignore" {
+                self.append_missing_lines(name, &text);
+            }
 
             let required = fill(template.required, placeholders);
             let on_disk = fs::read_to_string(self.root.join(name)).unwrap_or_default();
@@ -334,6 +337,31 @@ impl Writer<'_> {
             }
         }
         Ok(())
+    }
+
+    /// Appends to the file `name` the lines of `text` that the file lacks. Only warns if the file is
+    /// a link or cannot be written.
+    fn append_missing_lines(&mut self, name: &str, text: &str) {
+        let path = self.root.join(name);
+        let existing = fs::read(&path).unwrap_or_default();
+        let existing = String::from_utf8_lossy(&existing);
+
+        let mut missing: Vec<&str> = text.lines().collect();
+        missing.retain(|wanted| existing.lines().all(|line| line != *wanted));
+        if missing.is_empty() {
+            return;
+        }
+
+        let append = || {
+            let mut file = fs::OpenOptions::new().append(true).open(&path)?;
+            writeln!(file, "\n{}", missing.join("\n"))
+        };
+        if !path.is_symlink() && append().is_ok() {
+            self.summary.updated.push(name.to_owned());
+        } else {
+            let lines = missing.join("`, `");
+            self.warn(format!("cannot change `{name}`; add the lines `{lines}`"));
+        }
     }
 
     /// Creates the file `name` in the student's repository, and counts it in the summary. If the

@@ -12,7 +12,7 @@ use std::ops::Range;
 use crate::leaks;
 use moulinette_course::Course;
 use moulinette_course::catalog::Package;
-use moulinette_engine::grade::{BuildStage, Grader};
+use moulinette_engine::grade::Grader;
 use moulinette_engine::run::RunError;
 use moulinette_model::rules::CourseRules;
 use moulinette_model::run_results::CheckRecord;
@@ -20,6 +20,7 @@ use moulinette_model::run_results::CheckRecord;
 mod api;
 mod batch;
 mod budgets;
+mod cached;
 mod cap;
 pub mod case;
 pub mod concepts;
@@ -234,14 +235,17 @@ pub async fn exercise(
 /// Returns a problem for each file that students get and that contains text from a solution.
 pub async fn find_leaks(grader: &Grader, package: &Package) -> Result<Vec<Problem>, RunError> {
     // Only the output of a build script needs the kit, which may take long to build.
-    let stage = BuildStage::new(grader, package);
-    let mut kit = None;
+    let mut outputs = None;
     if package.exercise.generated {
-        kit = Some(&*stage.context().await?.kit);
+        let label = format!("script outputs {:?}", package.exercise.may_publish);
+        let read = cached::with_kit(grader, package, &label, async |context| {
+            Ok(leaks::read_script_outputs(&context.kit, package))
+        });
+        outputs = Some(read.await?);
     }
 
     let mut problems = Vec::new();
-    for leak in leaks::find(&grader.env.course, package, kit) {
+    for leak in leaks::find(&grader.env.course, package, outputs.as_ref()) {
         problems.push(Problem::new(&leak.location, leak.message()));
     }
     Ok(problems)

@@ -112,6 +112,22 @@ pub(crate) enum Command {
 }
 
 impl Command {
+    /// Returns whether the command works on a course and grades no student.
+    pub(crate) fn only_reads_course(&self) -> bool {
+        matches!(
+            self,
+            Self::List
+                | Self::Show(_)
+                | Self::Rubric { .. }
+                | Self::Verify(_)
+                | Self::Sample { .. }
+                | Self::Init(_)
+                | Self::Handout(_)
+                | Self::Kit { .. }
+                | Self::Doctor
+        )
+    }
+
     /// Returns whether the command prints only English. Such a command must also use English for
     /// the messages that it shares with the translated reports.
     pub(crate) fn is_untranslated(&self) -> bool {

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use super::{CliError, Common};
+use super::{CliError, Common, current_course};
 use moulinette_cohort::CourseLink;
 use moulinette_model::command_line;
 
@@ -32,6 +32,9 @@ pub(super) fn recall<P: AsRef<Path>>(dirs: &[P], common: &Common) -> Result<Comm
 
     let mut courses = class_by_course.into_iter();
     let Some((course, class)) = courses.next() else {
+        if dirs.iter().any(|dir| is_class(dir.as_ref())) {
+            current_course::warn_if_unused(None, common);
+        }
         return Ok(common.clone());
     };
     if let Some((other_course, other_class)) = courses.next() {
@@ -43,6 +46,8 @@ pub(super) fn recall<P: AsRef<Path>>(dirs: &[P], common: &Common) -> Result<Comm
             other_course.display()
         )));
     }
+
+    current_course::warn_if_unused(Some(&course), common);
 
     // Messages can advise the user to run another command, and may add `--course` to it. A command
     // on a class needs no such option if the class has stored the paths in use
@@ -57,6 +62,21 @@ pub(super) fn recall<P: AsRef<Path>>(dirs: &[P], common: &Common) -> Result<Comm
     })
 }
 
+/// Like [`recall`], for a command that starts a class if `dir` has none. Also fails if the course
+/// of a new class would be a guess.
+pub(super) fn for_grading(dir: &Path, common: &Common) -> Result<Common, CliError> {
+    let common = recall(&[dir], common)?;
+    if !is_class(dir) {
+        current_course::refuse_to_guess(&common)?;
+    }
+    Ok(common)
+}
+
+/// Returns whether `dir` is a class directory.
+pub(super) fn is_class(dir: &Path) -> bool {
+    dir.join("class.json").exists()
+}
+
 /// Like [`recall`], for replaying a scorecard. `class_dir` is the class directory that contains the
 /// scorecard, if there is one.
 ///
@@ -64,10 +84,11 @@ pub(super) fn recall<P: AsRef<Path>>(dirs: &[P], common: &Common) -> Result<Comm
 /// recorded course is used only if the class was created at `class_dir`, and not copied there.
 pub(super) fn for_replay(class_dir: Option<&Path>, common: &Common) -> Result<Common, CliError> {
     if let Some(dir) = class_dir
-        && let Some(link) = CourseLink::read(dir)?
-        && link.was_written_in(dir)
+        && CourseLink::read(dir)?.is_none_or(|link| link.was_written_in(dir))
     {
         return recall(&[dir], common);
     }
+
+    current_course::refuse_to_guess(common)?;
     Ok(common.clone())
 }

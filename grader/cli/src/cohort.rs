@@ -86,7 +86,7 @@ pub struct MergeArgs {
 /// results, and writes the grades.
 pub(super) fn run(args: &CohortArgs, common: &Common) -> Result<Exit, CliError> {
     // Without `--course`, use the course that the class was graded with before.
-    let common = &class_course::recall(&[&args.output], common)?;
+    let common = &class_course::for_grading(&args.output, common)?;
 
     // Validate the options before any work. `args.engine` says where to grade: on this machine or
     // with Slurm.

@@ -98,7 +98,7 @@ impl Sink {
 }
 
 /// Writes `text` to a temporary file, and renames that to `target`.
-fn replace_file(target: &Path, text: &str) -> io::Result<()> {
+pub(super) fn replace_file(target: &Path, text: &str) -> io::Result<()> {
     let mut file = temporary_beside(target)?;
     file.write_all(text.as_bytes())?;
 

@@ -8,9 +8,9 @@ use clap::{ArgMatches, FromArgMatches, ValueEnum};
 
 use crate::args::{self, Cli, Command};
 use crate::{
-    CliError, Common, Exit, Program, SandboxArg, catalog, cohort, doctor, explain, grade, handout,
-    history, init, kit, mark, new, output, replay, report, rescore, rubric, sample, schema,
-    similarity, sync, term, verify, watch,
+    CliError, Common, Exit, Program, SandboxArg, catalog, cohort, current_course, doctor, explain,
+    grade, handout, history, init, kit, mark, new, output, replay, report, rescore, rubric, sample,
+    schema, similarity, sync, term, verify, watch,
 };
 use moulinette_host::{advice, cache, signals, waiting};
 use moulinette_model::command_line::{self, Context};
@@ -103,6 +103,16 @@ fn set_up_diagnostics(common: &Common) {
 /// Runs the function that implements `command`. `common` has the global options, such as
 /// `--course`.
 fn run(command: Command, common: &Common) -> Result<Exit, CliError> {
+    // The commands that may work on a class choose their course in `class_course`.
+    if matches!(command, Command::Grade(_) | Command::Watch(_)) {
+        current_course::refuse_to_guess(common)?;
+    }
+    let common = if command.only_reads_course() {
+        &current_course::select(common)
+    } else {
+        common
+    };
+
     match command {
         Command::Grade(args) => grade::run(&args, common),
         Command::Watch(args) => watch::run(&args, common),

@@ -10,26 +10,32 @@ use jiff::{SignedDuration, Timestamp};
 use super::destination::Destination;
 use super::gate::{self, Baseline, GateArgs};
 use super::report::OutputArgs;
-use super::{CliError, Common, Exit, SandboxArg, last_card, output, selection, session};
+use super::{
+    CliError, Common, Exit, SandboxArg, default_card, last_card, output, selection, session,
+};
 use moulinette_course::Course;
 use moulinette_course::catalog::Catalog;
 use moulinette_engine::grade::Request;
 use moulinette_engine::run::RunOptions;
 use moulinette_host::signals;
-use moulinette_model::command_line;
-use moulinette_model::ids::ExerciseId;
+use moulinette_model::{advise, command_line};
 use moulinette_report::{Format, Options, render, unmet_gates};
 use moulinette_score::scorecard::{Audience, Scorecard, State};
+use moulinette_submission::load;
+
+const OUTPUT_HELP: &str = "Write the scorecard to this file, as JSON [default without --format: \
+    scorecard.json, with the student's view]";
 
 /// The arguments of `moulinette grade`.
 #[derive(Debug, Args)]
+#[command(mut_arg("output", |arg| arg.help(OUTPUT_HELP)))]
 pub struct GradeArgs {
     /// The submission: a folder, .zip or .tar.gz with a folder for each exercise, or with one
     /// exercise
+    #[arg(default_value = ".")]
     dir: PathBuf,
-    /// Grade these exercises only [default: all of the course]
-    #[arg(long = "exercise", short, value_name = "ID")]
-    exercises: Vec<ExerciseId>,
+    #[command(flatten)]
+    exercises: selection::Named,
     #[command(flatten)]
     output: OutputArgs,
     #[command(flatten)]
@@ -82,24 +88,30 @@ pub(super) fn run(args: &GradeArgs, common: &Common) -> Result<Exit, CliError> {
 
     let request = args.request();
     let course = session::course(common)?;
-    let mut catalog = selection::catalog(&course, &args.exercises, common)?;
+    let mut catalog = selection::catalog(&course, &request.exercises, common)?;
 
     // Leave out the tests that are not released at the submission time. `unreleased` is a note that
     // says so, if any tests were left out.
     let time = args.submitted_at.unwrap_or_else(Timestamp::now);
-    let unreleased = selection::retain_released_tests(&mut catalog, time, &args.exercises, common)?;
+    let unreleased =
+        selection::retain_released_tests(&mut catalog, time, &request.exercises, common)?;
     let catalog = Arc::new(catalog);
 
     // The baseline is the earlier scorecard that `--baseline` compares with. An option such as
     // `--output` may name the same file, in order to update the baseline. `withhold` takes such
     // outputs out of `reports`, because they are not always written.
     let mut reports = args.output.open(Some(&args.dir), common)?;
+    let wants_default_card =
+        !args.output.is_chosen() && !reports.replaces(default_card::FILE.as_ref());
     let baseline = args.gate.baseline.as_ref();
     let baseline_outputs = match baseline {
         Some(baseline) => reports.withhold(baseline)?,
         None => Vec::new(),
     };
 
+    if !reports.is_for_platform() {
+        refuse_several_students(&request, &catalog)?;
+    }
     let mut full_card = grade(args, course, &catalog, &request, common)?;
 
     // `before_due` is a second scorecard, which students get while the results of hidden checks are
@@ -119,6 +131,9 @@ pub(super) fn run(args: &GradeArgs, common: &Common) -> Result<Exit, CliError> {
     if writable.can_save_last_card {
         // The command `explain` reads this copy.
         last_card::save(&redacted, common);
+    }
+    if wants_default_card {
+        default_card::save(full_card.clone(), baseline, common);
     }
 
     // `reports` gets the full scorecard, because it does its own redaction for each format.
@@ -147,7 +162,7 @@ impl GradeArgs {
         Request {
             path: self.dir.clone(),
             loaded: None,
-            exercises: self.exercises.clone(),
+            exercises: self.exercises.ids(),
             submitted_at: self.submitted_at,
             // At a terminal, a submission without exercises is probably a wrong path, and so an
             // error. A grading platform instead needs a report with the mark 0 and the reason.
@@ -158,6 +173,33 @@ impl GradeArgs {
                 .and_then(|limit| Instant::now().checked_add(limit)),
         }
     }
+}
+
+/// Fails if the submission seems to hold the work of several students.
+fn refuse_several_students(request: &Request, catalog: &Catalog) -> Result<(), CliError> {
+    let known = &catalog.rules.exercises;
+    let found = load::find_students(
+        &request.path,
+        &catalog.exercises(),
+        known,
+        &request.exercises,
+    );
+    let Some((id, copies)) = found else {
+        return Ok(());
+    };
+
+    let path = request.path.display();
+    let mut command = advise!("cohort {} --output class", path);
+    for id in &request.exercises {
+        command = command.option("-e", id);
+    }
+    if let Some(name) = &catalog.rules.selected_assignment {
+        command = command.option("--assignment", name);
+    }
+    Err(CliError::Usage(format!(
+        "`{path}` seems to hold several students, so no mark is given: {id} is in {copies}\n\
+         Give the folder of one student, or grade them all with `{command}`."
+    )))
 }
 
 /// Grades the submission on this machine, and returns its scorecard. Also records in the scorecard

@@ -10,7 +10,7 @@ use fs_err as fs;
 
 use super::{CliError, Common, Exit, output, selection, session};
 use moulinette_authoring::repository::{self, Ci, lockfile, settings};
-use moulinette_course::Course;
+use moulinette_course::handout::Handout;
 use moulinette_host::toolchain::pinned;
 use moulinette_model::advise;
 use moulinette_model::command_line::CommandLine;
@@ -65,7 +65,7 @@ pub(super) fn run(args: &InitArgs, common: &Common) -> Result<Exit, CliError> {
     let catalog = selection::to_publish(&course, &named, &assignments, common)?;
     require_handout_url_for_ci(args)?;
 
-    let rust_version = rust_release(&course);
+    let rust_version = rust_release(course.handout());
     let summary =
         repository::write(&args.dir, &course, &catalog, &rust_version, args.ci).map_err(failed)?;
     update_settings(args, common).map_err(failed)?;
@@ -175,8 +175,8 @@ fn update_settings(args: &InitArgs, common: &Common) -> io::Result<()> {
 ///
 /// That is the release which built the handout or, without a handout, the installed release. If it
 /// is unknown or not stable, the oldest supported release is used.
-fn rust_release(course: &Course) -> String {
-    let version = match course.handout() {
+pub(super) fn rust_release(handout: Option<&Handout>) -> String {
+    let version = match handout {
         Some(handout) => Some(handout.index.toolchain.clone()),
         None => installed_version(),
     };

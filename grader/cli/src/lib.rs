@@ -13,6 +13,8 @@ mod args;
 mod catalog;
 mod class_course;
 mod cohort;
+mod current_course;
+mod default_card;
 mod destination;
 mod dispatch;
 mod doctor;

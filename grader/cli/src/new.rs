@@ -4,11 +4,13 @@ use std::path::{Path, PathBuf};
 
 use clap::{Args, Subcommand};
 
-use super::{CliError, Common, Exit, Program, output, session};
+use super::{CliError, Common, Exit, Program, current_course, output, session};
 use moulinette_authoring::adopt::{self, Adoption, Files, Inputs};
 use moulinette_course::skeleton;
 use moulinette_model::advise;
 use moulinette_model::ids::ExerciseId;
+
+mod workflows;
 
 /// The subcommands of `moulinette new`.
 #[derive(Debug, Subcommand)]
@@ -83,8 +85,11 @@ pub(super) fn run(action: &NewAction, common: &Common) -> Result<Exit, CliError>
 
             // The path and the default text of the new course's `course.toml`.
             let (path, text) = skeleton::COURSE;
-            let settings = Files::from([(path.to_owned(), text.as_bytes().to_vec())]);
-            write_example(dir, exercise, settings)
+            refuse_existing(dir, [path])?;
+
+            let mut files = workflows::missing_in(dir, common);
+            files.insert(path.to_owned(), text.into());
+            write_example(dir, exercise, files)
         }
         NewAction::Exercise { id } => write_example(&find_course(common)?, id, Files::new()),
     }
@@ -93,7 +98,7 @@ pub(super) fn run(action: &NewAction, common: &Common) -> Result<Exit, CliError>
 /// Returns the course's root folder, which `--course` gives. Without that option, it is the course
 /// that contains the current directory.
 fn find_course(common: &Common) -> Result<PathBuf, CliError> {
-    match common.course.clone().or_else(enclosing_course) {
+    match current_course::select(common).course {
         Some(root) if is_course(&root) => Ok(root),
         _ => Err(CliError::Usage(format!(
             "no course was found; pass `--course DIR`, or start one with `{}`",
@@ -165,6 +170,9 @@ fn adopt(root: &Path, inputs: &Inputs<'_>, common: &Common) -> Result<Exit, CliE
     }
 
     let changes = update.apply(root, inputs.runtimes)?;
+    if is_new_course {
+        write(root, &workflows::missing_in(root, common))?;
+    }
     output::print(&format!(
         "{summary}{changes}next: run `{}`",
         advise!("verify --course {}", root.display())
@@ -194,16 +202,6 @@ fn refuse_existing<'a>(
 fn write(root: &Path, files: &Files) -> Result<(), CliError> {
     refuse_existing(root, files.keys().map(String::as_str))?;
     adopt::write(root, files).map_err(CliError::failed)
-}
-
-/// Returns the course that contains the current directory. Commands that grade must not use this,
-/// because they may run inside a submission.
-pub(super) fn enclosing_course() -> Option<PathBuf> {
-    let current = std::env::current_dir().ok()?;
-    current
-        .ancestors()
-        .find(|root| is_course(root))
-        .map(Path::to_owned)
 }
 
 /// Returns whether the folder `root` has the settings and the references of a course.

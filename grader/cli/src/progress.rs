@@ -29,7 +29,7 @@ pub(super) fn observer(common: &Common) -> Box<dyn Observer> {
 
 /// When its progress goes to a log, the command `verify` prints a line each time that it has graded
 /// this many crates, such as mutants and samples.
-const CASES_PER_LINE: usize = 25;
+const CASES_PER_LINE: usize = 10;
 
 /// The progress display for logs. It prints a line when a long step begins, and when an exercise is
 /// done.

@@ -17,9 +17,9 @@ use moulinette_score::scorecard::{Audience, Scorecard};
 /// Options that select the reports to write.
 #[derive(Debug, Args)]
 pub struct OutputArgs {
-    /// Format of the report on standard output
-    #[arg(long, short, value_name = "FORMAT", default_value = "terminal")]
-    format: Format,
+    /// Format of the report on standard output [default: terminal]
+    #[arg(long, short, value_name = "FORMAT")]
+    format: Option<Format>,
     /// Also write the scorecard to a file, as JSON
     #[arg(long, short, value_name = "FILE")]
     output: Option<PathBuf>,
@@ -133,7 +133,12 @@ fn classroom50_submission(common: &Common) -> Submission {
 impl OutputArgs {
     /// Returns whether `--format` and `--report` ask for nothing but the terminal summary.
     pub(super) fn is_terminal_only(&self) -> bool {
-        self.format == Format::Terminal && self.reports.is_empty()
+        matches!(self.format, None | Some(Format::Terminal)) && self.reports.is_empty()
+    }
+
+    /// Returns whether `--output` or `--format` is given.
+    pub(super) fn is_chosen(&self) -> bool {
+        self.output.is_some() || self.format.is_some()
     }
 
     /// Removes the data that the selected audience may not see.
@@ -156,7 +161,7 @@ impl OutputArgs {
         common: &Common,
     ) -> Result<Reports, CliError> {
         let mut reports = Reports {
-            format: self.format,
+            format: self.format.unwrap_or(Format::Terminal),
             audience: self.audience(),
             files: Vec::new(),
             options: Options {
@@ -196,7 +201,7 @@ impl Reports {
     /// has the same file.
     fn add_file(&mut self, format: Format, path: &Path, option: &str) -> Result<(), CliError> {
         let destination = Destination::open(path, option)?;
-        if self.files.iter().any(|(_, other)| other.replaces(path)) {
+        if self.replaces(path) {
             return Err(CliError::Usage(format!(
                 "`{}` is given twice; each report needs its own file",
                 path.display()
@@ -205,6 +210,16 @@ impl Reports {
 
         self.files.push((format, destination));
         Ok(())
+    }
+
+    /// Returns whether a report is written to the file at `path`.
+    pub(super) fn replaces(&self, path: &Path) -> bool {
+        self.files.iter().any(|(_, file)| file.replaces(path))
+    }
+
+    /// Returns whether a report is for a platform, which hands over one student's upload.
+    pub(super) fn is_for_platform(&self) -> bool {
+        self.includes(Format::Gradescope) || self.includes(Format::Classroom50)
     }
 
     fn includes(&self, wanted: Format) -> bool {
@@ -283,7 +298,7 @@ pub(super) fn run(args: &ReportArgs, common: &Common) -> Result<Exit, CliError> 
 
     let mut reports = args.output.open(None, common)?;
     if let Some(path) = &args.scorecard {
-        if reports.files.iter().any(|(_, file)| file.replaces(path)) {
+        if reports.replaces(path) {
             return Err(CliError::Usage(format!(
                 "a report would overwrite the scorecard `{}`; give another file",
                 path.display()

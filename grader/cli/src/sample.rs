@@ -49,17 +49,10 @@ pub(super) fn run(action: &SampleAction, common: &Common) -> Result<Exit, CliErr
     Ok(Exit::Done)
 }
 
-/// Loads the course with the samples of `--course`, or of the checkout around the current
-/// directory.
+/// Loads the course with the samples of `--course`.
 pub(super) fn course_with_samples(common: &Common) -> Result<Course, CliError> {
     let course = session::course(common)?;
-    let current = std::env::current_dir().unwrap_or_default();
-    let root = match &common.course {
-        Some(root) => Some(root.as_path()),
-        None => current.ancestors().find(|folder| is_checkout(folder)),
-    };
-
-    match root {
+    match &common.course {
         Some(root) => course.with_samples(root).map_err(CliError::usage),
         None => Ok(course),
     }
@@ -126,8 +119,4 @@ fn export(course: &Course, directory: &Path, wanted: &[String]) -> Result<(), Cl
         output::print(&folder.display().to_string())?;
     }
     Ok(())
-}
-
-fn is_checkout(root: &Path) -> bool {
-    root.join(samples::FOLDER).is_dir() && root.join("exercises").is_dir()
 }

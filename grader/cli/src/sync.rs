@@ -58,7 +58,7 @@ fn parse_interval(text: &str) -> Result<Duration, &'static str> {
 
 /// Runs the command `sync`.
 pub(super) fn run(args: &SyncArgs, common: &Common) -> Result<Exit, CliError> {
-    let common = &class_course::recall(&[&args.dir], common)?;
+    let common = &class_course::for_grading(&args.dir, common)?;
     let existing = Class::open_if_present(&args.dir)?;
     if let Some(class) = &existing {
         require_synced(class, common)?;

@@ -14,6 +14,8 @@ use moulinette_engine::run::RunOptions;
 use moulinette_model::ids::ExerciseId;
 use sandbox::SandboxMode;
 
+mod changes;
+
 /// The arguments of `moulinette verify`.
 #[derive(Debug, Args)]
 pub struct VerifyArgs {
@@ -44,12 +46,7 @@ pub(super) fn run(args: &VerifyArgs, common: &Common) -> Result<Exit, CliError> 
     if common.course.is_none() && session::handout_root().is_some() {
         return Err(super::handout::needs_solutions("verify"));
     }
-    // Without `--course`, prefer the course that contains the current directory to the built-in
-    // course.
-    let common = &Common {
-        course: common.course.clone().or_else(super::new::enclosing_course),
-        ..common.clone()
-    };
+    announce("reading the course", common);
 
     // Bring each outdated `tests.lock`, the list of an exercise's tests, up to date.
     let stored_course = super::sample::course_with_samples(common)?;
@@ -117,7 +114,11 @@ fn verify_exercises(
     // The number of mutants whose report offers a Rust test that fails on the mutant and passes on
     // the reference.
     let mut proven_tests = 0;
-    for package in catalog.packages.values() {
+    for (index, package) in catalog.packages.values().enumerate() {
+        let id = &package.exercise.id;
+        let position = format!("{} of {}", index + 1, catalog.packages.len());
+        announce(&format!("{id}: verifying exercise {position}"), common);
+
         // If `--assignment` counts only some tests of the exercise, verify only that part. The
         // reference may not yet pass the tests of later assignments.
         if let Some(name) = &common.assignment
@@ -145,6 +146,13 @@ fn verify_exercises(
         }
         for problem in &verification.problems {
             output::print(&format!("  {problem}"))?;
+        }
+        if !verification.problems.is_empty() {
+            if let Some(line) = changes::describe(grader, id) {
+                output::print(&format!("  {line}"))?;
+            }
+        } else if args.patterns.is_empty() {
+            changes::record_valid(grader, id);
         }
         for line in verification.warnings.lines() {
             output::print(&format!("  {line}"))?;
@@ -185,6 +193,13 @@ fn verify_exercises(
         ))?;
     }
     Ok(is_valid)
+}
+
+/// Prints a line of progress, unless `--quiet` is set.
+fn announce(step: &str, common: &Common) {
+    if !common.quiet {
+        output::progress(step);
+    }
 }
 
 /// Returns whether `assignment` counts only some of the tests of the exercise.

@@ -5,7 +5,13 @@
 //! `course`. The course is a separate blob of bytes, so that a handout can erase the course from a
 //! copy of the program without compiling anything.
 
-use std::io;
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+use std::{fs, io};
+
+use walkdir::WalkDir;
+
+use crate::parts::{PARTS, is_ignored};
 
 /// The two sets of files that are embedded in the moulinette executable.
 #[derive(Debug, Clone, Copy)]
@@ -45,6 +51,36 @@ impl Embedded {
         !self.course.0.is_empty() && !self.has_course()
     }
 
+    /// Returns a file that the course in `root` has changed, added or removed, compared with the
+    /// built-in course. The path is relative to `root`. A course may leave out the runtimes.
+    ///
+    /// The folder may be a student's, so nothing is parsed, and only files of the right size are read.
+    pub fn first_difference(self, root: &Path) -> Option<PathBuf> {
+        let mut unseen = BTreeMap::new();
+        for (path, bytes) in self.runtimes.files().chain(self.course.files()) {
+            unseen.insert(Path::new(path), bytes);
+        }
+
+        for part in PARTS {
+            // The build script skips the same files.
+            let walk = WalkDir::new(root.join(part)).follow_links(true);
+            let entries = walk.sort_by_file_name().into_iter();
+            let entries = entries.filter_entry(|entry| !is_ignored(entry.file_name().as_ref()));
+
+            for file in entries.flatten().filter(|it| it.file_type().is_file()) {
+                let path = file.path();
+                let relative = path.strip_prefix(root).unwrap_or(path);
+                let built_in = unseen.remove(relative);
+                if !built_in.is_some_and(|bytes| has_contents(path, bytes)) {
+                    return Some(relative.to_owned());
+                }
+            }
+        }
+
+        let mut paths = self.course.files().map(|(path, _)| PathBuf::from(path));
+        paths.find(|path| unseen.contains_key(path.as_path()))
+    }
+
     /// Returns the executable of this process with the course, if any, overwritten by zeros.
     pub fn erased_program(self) -> Result<Vec<u8>, EraseError> {
         let mut program = fs_err::read("/proc/self/exe")?;
@@ -82,6 +118,11 @@ impl Blob {
             Some((path, content))
         })
     }
+}
+
+fn has_contents(path: &Path, expected: &[u8]) -> bool {
+    let has_size = fs::metadata(path).is_ok_and(|file| file.len() == expected.len() as u64);
+    has_size && fs::read(path).is_ok_and(|bytes| bytes == expected)
 }
 
 /// Removes the first length-prefixed field from the bytes `rest`, and returns the field without its

@@ -14,6 +14,17 @@ use crate::{Tree, defaults, lints, path_crates};
 const REQUIRED_PARTS: [&str; 3] = ["exercises", "reference", "rubrics"];
 
 impl Course {
+    /// Returns whether `root` has the folders of a course. The course need not be valid.
+    pub fn is_in(root: &Path) -> bool {
+        REQUIRED_PARTS.iter().all(|part| root.join(part).is_dir())
+    }
+
+    /// Returns whether a file in the absolute `folder` would be read as a part of some course.
+    pub fn owns_folder(folder: &Path) -> bool {
+        let mut roots = folder.ancestors().filter(|root| Self::is_in(root));
+        roots.any(|root| PARTS.iter().any(|part| folder.starts_with(root.join(part))))
+    }
+
     /// Returns the course that a program was built with. It may have no exercises.
     pub fn embedded(embedded: Embedded) -> Self {
         let mut files = Tree::new();

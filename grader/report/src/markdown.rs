@@ -25,6 +25,9 @@ pub(crate) fn render(card: &Scorecard) -> String {
     if let Some(missing) = overall::missing(card) {
         text += &format!("\n{missing}\n");
     }
+    if let Some(mean) = overall::submitted_mean(card) {
+        text += &format!("\n{mean}\n");
+    }
 
     // For instructors, add a line with two totals: the points decided inside the submission's
     // process, where malicious code could forge them, and the points decided outside.

@@ -95,6 +95,24 @@ pub(crate) fn missing(card: &Scorecard) -> Option<String> {
     Some(tr!("not-submitted", names = names.join(", ")))
 }
 
+/// Returns a line with the mean of the submitted exercises, if the mark also counts missing ones.
+pub(crate) fn submitted_mean(card: &Scorecard) -> Option<String> {
+    let submitted = view::submitted(card).count();
+    let total = card.exercises.len();
+    if card.mark.is_none() || submitted == total {
+        return None;
+    }
+
+    let mean = view::range(card.submitted_mean()?);
+    Some(tr!(
+        "submitted-mean",
+        submitted = submitted,
+        total = total,
+        mark = mean,
+        scale = card.scale
+    ))
+}
+
 /// Names the exercises that could not be graded, with one line per reason.
 pub(crate) fn ungraded(card: &Scorecard) -> Vec<String> {
     let mut by_reason: BTreeMap<String, Vec<&str>> = BTreeMap::new();

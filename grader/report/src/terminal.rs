@@ -67,6 +67,9 @@ pub(crate) fn render(card: &Scorecard, options: &Options) -> String {
         page.text(0, DIM, &tr!("details-and-hints", command = command));
     }
 
+    if let Some(mean) = overall::submitted_mean(card) {
+        page.text(0, BOLD, &mean);
+    }
     write_result(&mut page, card);
     page.finish()
 }

@@ -27,6 +27,7 @@ use moulinette_model::scale::Scale;
 use moulinette_model::verdict::{Finding, FindingKind, Resource, Verdict};
 
 mod critical;
+mod mean;
 mod redaction;
 mod secret;
 mod timing;

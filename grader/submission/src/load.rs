@@ -20,7 +20,7 @@ mod partial;
 mod read;
 mod versions;
 
-pub use super::locate::LoadError;
+pub use super::locate::{LoadError, find_students};
 pub use super::sources::Sources;
 pub use other_files::{FileSet, OtherFiles};
 pub use read::{LoadLimits, LoadOutcome};

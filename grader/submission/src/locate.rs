@@ -24,6 +24,7 @@ mod folder;
 mod identify;
 mod layout;
 mod search;
+mod students;
 #[cfg(test)]
 mod tests;
 
@@ -72,6 +73,20 @@ pub(crate) fn locate_copies(
 ) -> Result<Layout, LoadError> {
     let wanted: Vec<ExerciseId> = course.keys().cloned().collect();
     find(upload, course, known, &wanted, OpenArchives::Always)
+}
+
+/// Returns an exercise and a list of its copies, if the copies show that `upload` holds several
+/// students. The arguments are those of [`crate::load::read`], which reports an unreadable upload.
+pub fn find_students(
+    upload: &Path,
+    course: &BTreeMap<ExerciseId, Exercise>,
+    known: &[ExerciseId],
+    wanted: &[ExerciseId],
+) -> Option<(ExerciseId, String)> {
+    let course = sought(course);
+    let layout = find(upload, &course, known, wanted, OpenArchives::Always).ok()?;
+    let (id, copies) = students::find(layout.with_code, &course)?;
+    Some((id, names(&copies)))
 }
 
 /// The condition for opening the archives inside an upload.

@@ -58,6 +58,18 @@ fn grade_gives_a_correct_solution_full_marks() {
 }
 
 #[test]
+fn grade_needs_no_arguments_and_writes_a_scorecard() {
+    let site = graded_student();
+    let outcome = site.run("grade").expect(0);
+
+    assert_contains(&outcome.stderr, "wrote `scorecard.json`");
+    let card = site.json("scorecard.json");
+    let mean = card["exercises"][0]["percentage"].as_f64().unwrap();
+    assert_contains(&outcome.stdout, "Mean of the submitted exercises (1 of");
+    assert_contains(&outcome.stdout, &format!("): {mean:.2}"));
+}
+
+#[test]
 fn init_writes_a_starter_with_its_statement_and_tests() {
     let site = Site::new();
     site.run("init work ex00").expect(0);

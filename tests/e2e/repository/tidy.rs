@@ -20,7 +20,7 @@ const MAX_LINES: usize = 600;
 const DATA: [&str; 2] = ["templates/", "tests/submissions/"];
 
 /// The entries allowed at the top level, besides hidden ones.
-const TOP_LEVEL: &str = "CHANGELOG.md CONTRIBUTING.md Cargo.lock Cargo.toml LICENSE POLICY.md README.md \
+const TOP_LEVEL: &str = "CHANGELOG.md CONTRIBUTING.md Cargo.lock Cargo.toml Dockerfile LICENSE POLICY.md README.md \
     SECURITY.md clippy.toml docs exercises findings grader reference rubrics rustfmt.toml templates tests";
 
 /// Returns the files that git tracks, or all files outside a git checkout.

@@ -86,8 +86,15 @@ pub fn command_with_cache(cache: &Path) -> Command {
         .env_remove("RUSTC")
         .env("COLUMNS", "100")
         .env("LC_ALL", "C")
-        .current_dir("/");
+        .current_dir(working_directory());
     command
+}
+
+/// Returns a folder outside the repository's course, in which `grade` can write its scorecard.
+fn working_directory() -> PathBuf {
+    let path = env::temp_dir().join(format!("moulinette-tests-{}", nix::unistd::geteuid()));
+    fs::create_dir_all(&path).expect("a temporary directory can be made");
+    path
 }
 
 /// Runs a command to its end, in the C locale unless the command sets or removes `LC_ALL`.
@@ -194,7 +201,7 @@ pub fn after_shell(setup: &str, cache: &Path) -> Command {
     command
         .env("MOULINETTE_CACHE", cache)
         .env_remove("RUSTC")
-        .current_dir("/");
+        .current_dir(working_directory());
     command
 }
 

@@ -11,6 +11,7 @@ mod assignments;
 mod broken; // courses with mistakes
 mod colours; // terminals, pipes, colours
 mod commands; // each command does what it says
+mod current_folder;
 mod gates;
 mod init;
 mod languages;

@@ -53,19 +53,19 @@ pub(super) struct Published<'a> {
 
 impl<'a> Published<'a> {
     /// Lists the files that students get of the exercise `package`. `solution` is the code of its
-    /// reference. The build script's output is listed only if `kit` is given.
+    /// reference. The build script's `outputs` are listed if they are given.
     pub(super) fn collect(
         course: &'a Course,
         package: &'a Package,
         solution: &CrateCode,
-        kit: Option<&ExerciseKit>,
+        outputs: Option<&ScriptOutputs>,
     ) -> Self {
         let mut published = Self::default();
         published.add_starter(course, package, solution);
         published.add_tests(course, package, solution);
         published.add_path_crates(course, package);
-        if let Some(kit) = kit {
-            published.add_script_outputs(kit, package);
+        if let Some(outputs) = outputs {
+            published.add_script_outputs(outputs);
         }
 
         let folder = format!("exercises/{}/", package.exercise.id);
@@ -187,27 +187,15 @@ impl<'a> Published<'a> {
     }
 
     /// Adds the files that the reference's build script has generated to the files that are
-    /// searched for the solution. Files that a handout would leave out are not added.
-    fn add_script_outputs(&mut self, whole_kit: &ExerciseKit, package: &Package) {
-        let Some(out_dir) = &whole_kit.generated else {
-            return;
-        };
-        let mut kit = whole_kit.clone();
-        withhold_script_outputs(&mut kit, package);
-
-        for path in kit.digests.keys() {
-            // The kit was checked against its digests when it was prepared.
-            if let Ok(inside) = path.strip_prefix(out_dir)
-                && let Ok(bytes) = fs_err::read(path)
-            {
-                let name = format!("OUT_DIR/{}", inside.display());
-                self.searched.push(File {
-                    is_generated: true,
-                    is_library_code: name.ends_with(".rs"),
-                    bytes: bytes.into(),
-                    ..File::new(&name, &name, &[])
-                });
-            }
+    /// searched for the solution.
+    fn add_script_outputs(&mut self, outputs: &ScriptOutputs) {
+        for (name, bytes) in outputs {
+            self.searched.push(File {
+                is_generated: true,
+                is_library_code: name.ends_with(".rs"),
+                bytes: bytes.clone().into(),
+                ..File::new(name, name, &[])
+            });
         }
     }
 }
@@ -269,6 +257,29 @@ pub(super) fn private_files<'a>(course: &'a Course, package: &Package) -> Vec<(&
         }
     }
     files
+}
+
+/// The names, such as `OUT_DIR/api.rs`, and the contents of the files of a build script.
+pub(crate) type ScriptOutputs = Vec<(String, Vec<u8>)>;
+
+/// Reads the files that the reference's build script has generated, and that a handout would have.
+pub(crate) fn read_script_outputs(whole_kit: &ExerciseKit, package: &Package) -> ScriptOutputs {
+    let Some(out_dir) = &whole_kit.generated else {
+        return Vec::new();
+    };
+    let mut kit = whole_kit.clone();
+    withhold_script_outputs(&mut kit, package);
+
+    let mut outputs = Vec::new();
+    for path in kit.digests.keys() {
+        // The kit was checked against its digests when it was prepared.
+        if let Ok(inside) = path.strip_prefix(out_dir)
+            && let Ok(bytes) = fs_err::read(path)
+        {
+            outputs.push((format!("OUT_DIR/{}", inside.display()), bytes));
+        }
+    }
+    outputs
 }
 
 /// Removes from `kit` the generated files and the environment variables of the build script that

@@ -27,9 +27,8 @@ const COMMON: [Template; 10] = [
     Template::new("README.md", include_str!("templates/README.md.in")),
     Template::new(
         ".gitignore",
-        "target/\n/scorecard*.json\n/.moulinette/local/\n",
-    )
-    .requiring(".moulinette/local"),
+        "target/\nscorecard.json\n/.moulinette/local/\n",
+    ),
     // The scripts must still run in the dev container after a checkout on Windows.
     Template::new(".gitattributes", "* text=auto eol=lf\n"),
     Template::new(

@@ -8,6 +8,8 @@
 //! Lazy work is taken to be tidy. It passes the lints and gets no penalties, since a student can
 //! avoid those without solving anything.
 
+use std::cell::RefCell;
+
 use serde::{Deserialize, Serialize};
 
 use super::warnings::Warning;
@@ -35,7 +37,7 @@ mod solution;
 mod summary;
 mod types;
 
-use experiment::{Experiment, Passes, Subject};
+use experiment::{Comparisons, Experiment, Passes, Subject};
 pub(super) use summary::Summary;
 
 /// The results of the lazy solutions of one exercise.
@@ -49,6 +51,8 @@ pub(super) struct Study {
 /// The wholly lazy solution with the highest mark.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Best {
+    /// The checks that the solution passes, without the lints.
+    passes: Passes,
     /// The percentage of the points that checks give.
     pub(crate) mark: Points,
     /// Whether lazy bodies pass every check other than the lints.
@@ -81,8 +85,12 @@ pub(super) async fn study(
     }
     let key = cache_key(&subject);
     if let Some(cache) = &grader.cache
-        && let Some(study) = cache.get_value(key)
+        && let Some((mut study, comparisons)) = cache.get_value::<(Study, Comparisons)>(key)
+        && subject.agrees_with(&comparisons)
     {
+        if let Some(best) = &mut study.best {
+            best.mark = subject.mark_with_lints(&best.passes).await?;
+        }
         return Ok(study);
     }
 
@@ -90,7 +98,15 @@ pub(super) async fn study(
     answers::add_bodies(&mut subject).await?;
     let experiment = match Experiment::prepare(&subject).await? {
         Ok(experiment) => experiment,
-        Err(failure) => return Ok(describe_failed_build(&failure)),
+        Err(failure) => {
+            let study = describe_failed_build(&failure);
+            if let Some(cache) = &grader.cache
+                && failure.is_decided()
+            {
+                cache.insert_value(key, &(&study, Comparisons::new()));
+            }
+            return Ok(study);
+        }
     };
 
     // 3. Try the bodies all together, and one at a time.
@@ -127,7 +143,7 @@ pub(super) async fn study(
     if let Some(cache) = &grader.cache
         && !experiment.is_undecided.get()
     {
-        cache.insert_value(key, &study);
+        cache.insert_value(key, &(&study, subject.comparisons.take()));
     }
     Ok(study)
 }
@@ -171,22 +187,21 @@ fn read_subject<'a>(
         reference,
         roots,
         functions,
+        comparisons: RefCell::default(),
     }
 }
 
-/// Returns the key of everything that a study depends on. Unlike the results of checks, a study
-/// depends on the rubric, which guides the search.
+/// Returns the key of everything that a study depends on, apart from the rubric.
 fn cache_key(subject: &Subject<'_>) -> Key {
     let Subject {
         grader,
         package,
-        rules,
         reference,
         functions,
         ..
     } = subject;
     let results_key = grader.cache_key(package, reference, &Scope::All);
-    let inputs = format!("{results_key} {:?} {rules:?} {functions:?}", package.rubric);
+    let inputs = format!("{results_key} {functions:?}");
     Key::new(
         reference.digest(),
         &["lazy", env!("CARGO_PKG_VERSION"), &inputs],
@@ -217,6 +232,7 @@ async fn describe_best(
     let checks = subject.counted_checks();
 
     Ok(Best {
+        passes: together.passes.clone(),
         mark,
         passes_every_check: checks.iter().all(|id| together.passes.contains(id)),
         repeats_answers: together

@@ -3,11 +3,11 @@
 
 use std::collections::BTreeMap;
 
-use super::Problem;
 use super::warnings::Warning;
+use super::{Problem, cached};
 use moulinette_course::catalog::Package;
 use moulinette_course::checks;
-use moulinette_engine::grade::{BuildStage, Grader};
+use moulinette_engine::grade::Grader;
 use moulinette_engine::run::RunError;
 use moulinette_engine::run::study::{self, StepUse, Survey};
 use moulinette_model::ids::{CheckId, CheckKind};
@@ -30,8 +30,11 @@ pub(super) async fn examine(
         return Ok((Vec::new(), Vec::new()));
     }
 
-    let stage = BuildStage::new(grader, package);
-    let surveys = study::survey(stage.context().await?, names).await?;
+    let label = format!("survey {names:?}");
+    let surveys = cached::with_kit(grader, package, &label, async |context| {
+        study::survey(context, names).await
+    })
+    .await?;
 
     let critical = &package.rubric.critical().checks;
     let is_critical = |name: &str| critical.contains(&CheckId::new(CheckKind::Hidden, name));

@@ -1,16 +1,13 @@
 //! Runs the checks of a `checks.rs` on the reference with many inputs. This finds rare panics, and
 //! generators whose inputs test little.
 
-use super::Problem;
 use super::warnings::Warning;
-use moulinette_compile::reference;
+use super::{Problem, cached};
 use moulinette_course::catalog::Package;
 use moulinette_course::checks;
-use moulinette_engine::grade::{BuildStage, Grader};
+use moulinette_engine::grade::Grader;
 use moulinette_engine::run::RunError;
-use moulinette_engine::run::result_cache::Key;
 use moulinette_engine::run::study::{self, Answers, Study};
-use moulinette_model::scope::Scope;
 
 /// An event is rare if it happens in at most one of this many calls.
 const RARE_ONE_IN: u32 = 20;
@@ -45,21 +42,10 @@ async fn study_checks(grader: &Grader, package: &Package) -> Result<Vec<Study>, 
         return Ok(Vec::new());
     }
 
-    let sources = reference::sources(course, package);
-    let results_key = grader.cache_key(package, &sources, &Scope::All).to_string();
-    let key = Key::new(sources.digest(), &["study", &results_key]);
-    if let Some(cache) = &grader.cache
-        && let Some(studies) = cache.get_value(key)
-    {
-        return Ok(studies);
-    }
-
-    let stage = BuildStage::new(grader, package);
-    let studies = study::reference(stage.context().await?, names).await?;
-    if let Some(cache) = &grader.cache {
-        cache.insert_value(key, &studies);
-    }
-    Ok(studies)
+    cached::with_kit(grader, package, "study", async |context| {
+        study::reference(context, names).await
+    })
+    .await
 }
 
 fn warn_of_few_inputs(study: &Study) -> Warning {

@@ -8,6 +8,7 @@ const EXAMPLES: &[&str] = &[
     "show ex00",
     "policy --lang fr",
     "grade work",
+    "grade . ex00 ex01",
     "grade upload.zip --course my-course --assignment week-1 --report html=report.html",
     "watch work",
     "explain ex00",

@@ -16,7 +16,7 @@ pub(super) fn class_of(card: &Path) -> Option<PathBuf> {
         .parent()
         .filter(|folder| folder.ends_with("scorecards"))?
         .parent()?;
-    class.join("class.json").exists().then(|| class.to_owned())
+    crate::class_course::is_class(class).then(|| class.to_owned())
 }
 
 /// Returns the sources of the exercise `id` that were graded to give the scorecard file `card`. The

@@ -394,3 +394,31 @@ fn renamed_folder_and_package_are_found_beside_an_exercise_in_place() {
 
     assert_eq!(chosen(&layout), ["ada_from", "loops"]);
 }
+
+#[test]
+fn a_class_is_told_from_a_student_with_copies() {
+    let course = Sought::from(["ex00", "ex01"].map(|id| (id.parse().unwrap(), None)));
+    for (crates, is_class) in [
+        ("ada/ex00 bob/ex00", true),
+        ("all/ada/ex00 all/bob/work/ex00 all/cy/ex01", true),
+        ("ex00-ada ex00-bob", true),
+        ("ex00-ada bob_ex00", true),
+        ("ex00/ada ex00/bob ex01/ada", true),
+        ("ex00 attempt/ex00", false),
+        ("ex00-clock attempt/ex00", false),
+        ("work/ex00 backup/ex00", false),
+        ("ex00-a ex00-b ex01", false),
+        ("week-a/ex00 week-b/ex01", false),
+    ] {
+        let root = tempfile::tempdir().unwrap();
+        let upload = root.path().join("upload");
+        for name in crates.split(' ') {
+            let file = upload.join(name).join("src/lib.rs");
+            moulinette_host::permissions::write(&file, "fn f() {}").unwrap();
+        }
+
+        let layout = locate_copies(&upload, &course, &[]).unwrap();
+        let found = students::find(layout.with_code, &course);
+        assert_eq!(found.is_some(), is_class, "{crates}");
+    }
+}

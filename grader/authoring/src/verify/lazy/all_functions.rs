@@ -8,11 +8,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use futures_util::future::try_join_all;
 
-use super::experiment::{Experiment, Passes};
+use super::experiment::{Experiment, Passes, Subject};
 use super::solution::Solution;
 use moulinette_engine::run::RunError;
 use moulinette_model::ids::{CheckId, CheckKind};
-use moulinette_model::points::Points;
 use moulinette_model::scope::Scope;
 use moulinette_model::verdict::Verdict;
 
@@ -109,7 +108,7 @@ async fn grade_ordinarily(
             let mut changed = solution.clone();
             changed.insert(function, body);
             let changed_passes = experiment.grade(&changed, &scope).await?;
-            if subject.mark(&changed_passes) > subject.mark(&passes) {
+            if subject.compare(&changed_passes, &passes).is_gt() {
                 solution = changed;
                 passes = changed_passes;
             }
@@ -130,7 +129,6 @@ struct Observation {
 struct Attempt {
     solution: Solution,
     passes: Passes,
-    mark: Points,
     /// The bodies that the passed checks have called.
     earning: Solution,
     /// The functions that the failed checks have called. Only a change of these can help.
@@ -142,10 +140,12 @@ struct Attempt {
 }
 
 impl Attempt {
-    /// Returns a value that is greater for the better attempt. More calls mean that the checks got
+    /// Returns whether this attempt is better than `other`. More calls mean that the checks got
     /// further before they failed, so that the next change may make them pass.
-    fn rank(&self) -> (Points, usize, usize) {
-        (self.mark, self.passes.len(), self.calls)
+    fn beats(&self, other: &Self, subject: &Subject<'_>) -> bool {
+        let by_mark = subject.compare(&self.passes, &other.passes);
+        let by_progress = (self.passes.len(), self.calls).cmp(&(other.passes.len(), other.calls));
+        by_mark.then(by_progress).is_gt()
     }
 }
 
@@ -191,13 +191,14 @@ impl<'e> Search<'e> {
         }
 
         let mut start = self.attempt(answers).await?;
-        if start.rank() < plain.rank() {
+        if plain.beats(&start, self.experiment.subject) {
             start = plain.clone();
         }
         let is_tried =
             |index: usize, body| functions[index].is_answer(body) || plain.solution[&index] == body;
         let best = self.climb(start, is_tried).await?;
-        Ok(if best.mark > plain.mark { best } else { plain })
+        let by_mark = self.experiment.subject.compare(&best.passes, &plain.passes);
+        Ok(if by_mark.is_gt() { best } else { plain })
     }
 
     /// Returns the best attempt that changes of single functions in `best` lead to. `is_tried`
@@ -221,7 +222,7 @@ impl<'e> Search<'e> {
         changes.sort_unstable();
 
         loop {
-            let rank_before = best.rank();
+            let mut has_improved = false;
             for &(_, function, body) in &changes {
                 if self.runs_left == 0 || !best.suspects.contains(&function) {
                     continue;
@@ -234,11 +235,12 @@ impl<'e> Search<'e> {
                 }
 
                 let attempt = self.attempt(changed).await?;
-                if attempt.rank() > best.rank() {
+                if attempt.beats(&best, self.experiment.subject) {
+                    has_improved = true;
                     best = attempt;
                 }
             }
-            if best.rank() == rank_before {
+            if !has_improved {
                 return Ok(best);
             }
         }
@@ -323,7 +325,6 @@ impl<'e> Search<'e> {
             }
         }
 
-        attempt.mark = self.experiment.subject.mark(&attempt.passes);
         attempt.solution = solution;
         attempt
     }

@@ -1,6 +1,7 @@
 //! Grades the lazy solutions of one exercise, in the combined program or in a build of their own.
 
 use std::cell::{Cell, RefCell};
+use std::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet};
 
 use futures_util::future::try_join_all;
@@ -28,6 +29,9 @@ const MAX_SEPARATE_BODIES: usize = 4;
 /// The IDs of the checks that a solution passes.
 pub(super) type Passes = BTreeSet<CheckId>;
 
+/// Pairs of results, each with the sign of the first mark minus the second.
+pub(super) type Comparisons = BTreeSet<(Passes, Passes, i8)>;
+
 /// An exercise, and the student's functions in its reference.
 pub(super) struct Subject<'a> {
     pub(super) grader: &'a Grader,
@@ -37,9 +41,27 @@ pub(super) struct Subject<'a> {
     /// The root file of each target.
     pub(super) roots: Vec<&'a str>,
     pub(super) functions: Vec<Function>,
+    /// The answers of [`Self::compare`] so far.
+    pub(super) comparisons: RefCell<Comparisons>,
 }
 
 impl Subject<'_> {
+    /// Compares the marks of two solutions. A search must consult the rubric only in this way, so
+    /// that its cached result holds for every rubric that gives the same answers.
+    pub(super) fn compare(&self, first: &Passes, second: &Passes) -> Ordering {
+        let order = self.mark(first).cmp(&self.mark(second));
+        let comparison = (first.clone(), second.clone(), order as i8);
+        self.comparisons.borrow_mut().insert(comparison);
+        order
+    }
+
+    /// Returns whether the current rubric would answer the `earlier` comparisons in the same way.
+    pub(super) fn agrees_with(&self, earlier: &Comparisons) -> bool {
+        let mut comparisons = earlier.iter();
+        comparisons
+            .all(|(first, second, sign)| self.mark(first).cmp(&self.mark(second)) as i8 == *sign)
+    }
+
     /// Returns the percentage of work that `passes` these checks and has no penalties.
     pub(super) fn mark(&self, passes: &Passes) -> Points {
         let results = RunResults::Graded {

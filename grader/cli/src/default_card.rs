@@ -1,0 +1,81 @@
+//! Writes `scorecard.json` for a `grade` whose options choose no output.
+//!
+//! The user has not named this file, and the current folder may be a student's. So the file has the
+//! student's view and replaces only an earlier scorecard, and a failure is only a warning.
+
+use std::env;
+use std::fs::{self, File};
+use std::io::{self, BufReader, Read};
+use std::os::unix::fs::MetadataExt;
+use std::path::Path;
+
+use serde_json::Value;
+
+use super::gate::Baseline;
+use super::{Common, destination, output};
+use moulinette_course::Course;
+use moulinette_model::locale::tr;
+use moulinette_report::{Format, Options, render};
+use moulinette_score::scorecard::{Audience, Scorecard};
+
+/// The name of the file in the current folder.
+pub(super) const FILE: &str = "scorecard.json";
+
+/// A larger file is not taken for a scorecard.
+const MAX_BYTES: u64 = 64 << 20;
+
+/// Writes the student's view of `card` and says so, or warns that the file was not written.
+pub(super) fn save(card: Scorecard, baseline: Option<&Baseline>, common: &Common) {
+    let path = Path::new(FILE);
+    let card = card.for_audience(Audience::Student);
+    let json = render(&card, Format::Json, &Options::default());
+
+    let written = match reason_to_keep(path, baseline) {
+        Some(reason) => Err(io::Error::other(reason)),
+        // The full error would name a temporary file.
+        None => destination::replace_file(path, &json).map_err(|error| error.kind().into()),
+    };
+    match written {
+        Ok(()) if common.quiet => {}
+        Ok(()) => output::progress(&tr!("card-written", file = FILE)),
+        Err(error) => output::warn(
+            &tr!("card-not-written", file = FILE, reason = error),
+            common,
+        ),
+    }
+}
+
+/// Returns the reason why `path` must not be written.
+fn reason_to_keep(path: &Path, baseline: Option<&Baseline>) -> Option<String> {
+    // The scorecard would become a file of the course, and perhaps of a starter.
+    if Course::owns_folder(&env::current_dir().unwrap_or_default()) {
+        return Some(tr!("card-is-in-course"));
+    }
+
+    let file = fs::symlink_metadata(path).ok()?;
+    let is_hard_link = file.is_file() && file.nlink() > 1;
+
+    if file.is_symlink() || is_hard_link {
+        Some(tr!("card-is-link"))
+    } else if baseline.is_some_and(|baseline| baseline.file.is_at(path)) {
+        Some(tr!("card-is-baseline"))
+    } else if !file.is_file() || !is_scorecard(path) {
+        Some(tr!("card-is-other-file"))
+    } else if file.permissions().readonly() {
+        Some(tr!("card-is-read-only"))
+    } else {
+        None
+    }
+}
+
+/// Returns whether the regular file at `path` is a scorecard of any version.
+fn is_scorecard(path: &Path) -> bool {
+    let Ok(file) = File::open(path) else {
+        return false;
+    };
+    let reader = BufReader::new(file.take(MAX_BYTES));
+    let json: Value = serde_json::from_reader(reader).unwrap_or_default();
+
+    let schema = json["schema"].as_str().unwrap_or_default();
+    schema.starts_with("moulinette.scorecard/")
+}

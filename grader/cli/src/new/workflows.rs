@@ -1,0 +1,30 @@
+//! The files with which GitHub and GitLab verify a new course on every push.
+
+use std::path::Path;
+
+use crate::{Common, init, output};
+use moulinette_authoring::adopt::Files;
+
+/// The path and the text of each file. `@RUST@` stands for a release of Rust.
+const TEMPLATES: [(&str, &str); 4] = [
+    (".ci/verify-course", include_str!("verify-course.sh")),
+    (".github/workflows/course.yml", include_str!("github.yml")),
+    (".gitlab-ci.yml", include_str!("gitlab.yml")),
+    (".gitignore", "target/\nscorecard.json\n"),
+];
+
+/// Returns the files that the folder `root` lacks. Warns of a workflow whose name is taken.
+pub(super) fn missing_in(root: &Path, common: &Common) -> Files {
+    let release = init::rust_release(None);
+
+    let mut files = Files::new();
+    for (path, text) in TEMPLATES {
+        if root.join(path).symlink_metadata().is_err() {
+            files.insert(path.to_owned(), text.replace("@RUST@", &release).into());
+        } else if path.ends_with(".yml") {
+            let warning = format!("kept `{path}`; add a job that runs `bash .ci/verify-course`");
+            output::warn(&warning, common);
+        }
+    }
+    files
+}

@@ -1,0 +1,160 @@
+//! The files that commands read and write in the current folder without being told.
+
+use std::fs;
+use std::os::unix::fs::symlink;
+use std::process::Command;
+
+use crate::support::{Site, assert_contains, copy, finish, repository, run};
+
+const CARD: &str = "scorecard.json";
+const GRADE: &str = "grade work example --course course";
+
+/// Returns a folder with a new course in `course`, and a student's starter in `work`.
+fn new_course() -> Site {
+    let site = Site::new();
+    site.run("new course course").expect(0);
+    site.run("init work --course course").expect(0);
+    site
+}
+
+fn copy_of_repository(parts: &str) -> Site {
+    let site = Site::new();
+    for part in parts.split(' ') {
+        copy(&repository().join(part), &site.path(part));
+    }
+    site
+}
+
+#[test]
+fn the_default_scorecard_has_the_students_view() {
+    let site = new_course();
+    for option in ["--format json", "--format terminal", "--output other.json"] {
+        site.run(&format!("{GRADE} {option}")).expect(0);
+        assert!(!site.path(CARD).exists(), "{option}");
+    }
+
+    site.run(GRADE).expect(0);
+    site.run(&format!("{GRADE} --audience instructor --seed 7"))
+        .expect(0);
+    assert_eq!(site.json(CARD)["audience"], "student");
+    assert!(site.json(CARD)["seed"].is_null());
+}
+
+#[test]
+fn the_default_scorecard_replaces_only_a_plain_scorecard() {
+    let site = new_course();
+    let assert_kept = |options: &str, reason| {
+        let before = site.read(CARD);
+        let outcome = site.run(&format!("{GRADE}{options}")).expect(0);
+        assert_contains(&outcome.stderr, reason);
+        assert_eq!(site.read(CARD), before);
+        fs::remove_file(site.path(CARD)).unwrap();
+    };
+
+    site.run(&format!("{GRADE} --report json=old.json"))
+        .expect(0);
+    assert_kept(" --baseline ./scorecard.json", "is the baseline");
+    symlink("old.json", site.path(CARD)).unwrap();
+    assert_kept("", "is a link");
+    fs::hard_link(site.path("old.json"), site.path(CARD)).unwrap();
+    assert_kept("", "is a link");
+    site.write(CARD, r#"{"schema": "golf"}"#);
+    assert_kept("", "is not a scorecard");
+
+    // Not even root can create a file in `/proc`.
+    let mut command = site.command("grade --course");
+    command
+        .args([site.path("course"), site.path("work")])
+        .current_dir("/proc");
+    assert_contains(&finish(command).expect(0).stderr, "warning: did not write");
+}
+
+#[test]
+fn init_extends_an_existing_gitignore_once() {
+    let site = new_course();
+    site.write("work/.gitignore", "target/");
+
+    for _ in 0..2 {
+        site.run("init work --course course").expect(0);
+        assert_eq!(
+            site.read("work/.gitignore"),
+            "target/\nscorecard.json\n/.moulinette/local/\n"
+        );
+    }
+}
+
+#[test]
+fn a_folder_of_students_gets_no_mark() {
+    let site = new_course();
+    copy(&site.path("work"), &site.path("all/ada"));
+    copy(&site.path("work"), &site.path("all/bob/homework"));
+
+    for format in ["terminal", "json"] {
+        let outcome = site
+            .run(&format!("grade all --course course -f {format}"))
+            .expect(2);
+        assert_contains(&outcome.stderr, "moulinette cohort all");
+        assert_eq!(outcome.stdout, "");
+    }
+}
+
+#[test]
+fn reading_commands_use_the_current_course_and_grading_commands_stop() {
+    let site = new_course();
+    let inside = site.path("course/rubrics");
+
+    let listed = run(&inside, "list").expect(0);
+    assert!(listed.stdout.starts_with("example"));
+    assert_contains(&listed.stderr, "using the course in");
+
+    for command in ["grade", "watch", "cohort --output class"] {
+        let outcome = run(&inside, &format!("{command} ../../work")).expect(2);
+        assert_contains(&outcome.stderr, "`--course ..`");
+    }
+
+    site.write("course/rubrics/course.toml", "pass_mark = = 70");
+    run(&inside, "rubric check").expect(3);
+}
+
+#[test]
+fn a_class_keeps_its_course_inside_another_course() {
+    let site = new_course();
+    copy(&site.path("work"), &site.path("all/ada"));
+    site.run("cohort all --course course --output class")
+        .expect(0);
+    site.run("new course other -e other").expect(0);
+
+    let outcome = run(&site.path("other"), "cohort ../all --output ../class").expect(0);
+    assert_contains(&outcome.stderr, "the class keeps the course in");
+}
+
+#[test]
+fn any_edit_makes_a_copy_differ_from_the_built_in_course() {
+    let site = copy_of_repository("exercises reference rubrics templates");
+    let difference = || moulinette::embedded().first_difference(&site.path(""));
+    site.write("reference/ex00/target/output", "");
+    site.write("rubrics/.ex00.toml.swp", "");
+    assert_eq!(difference(), None);
+
+    fs::remove_file(site.path("rubrics/ex02.toml")).unwrap();
+    assert_eq!(difference(), Some("rubrics/ex02.toml".into()));
+    for path in ["rubrics/ex01.toml", "exercises/ex00/notes.md"] {
+        site.write(path, "# Edited.");
+        assert_eq!(difference(), Some(path.into()));
+    }
+}
+
+#[test]
+fn a_new_exercise_leaves_the_repositorys_workspace_valid() {
+    let site = copy_of_repository("exercises reference rubrics templates grader tests");
+    fs::copy(repository().join("Cargo.toml"), site.path("Cargo.toml")).unwrap();
+    for id in ["ex99", "example"] {
+        site.run(&format!("new exercise {id}")).expect(0);
+    }
+
+    let mut cargo = Command::new(env!("CARGO"));
+    cargo
+        .args(["metadata", "--no-deps", "--offline"])
+        .current_dir(site.path(""));
+    finish(cargo).expect(0);
+}
