@@ -1,7 +1,7 @@
 //! Scripts whose calls must beat a real deadline.
 //!
 //! Such a script puts these calls between `start_stopwatch` and `is_within`. If the host stalls,
-//! the script is repeated with longer deadlines. If it always stalls, the script is not judged.
+//! the script is repeated with longer deadlines. If it always stalls, the check is inconclusive.
 
 use ex06_protocol::{Response, Script, Step, steps::*};
 use judge::{PropertyRunner, Verdict, Violation};

@@ -118,7 +118,7 @@ fn write_exercise(
         out.write_course_file(&path, bytes)?;
     }
     crates.add_starter(course, whole, languages)?;
-    kit::write(out, course, &reduced, &context.kit, options)?;
+    kit::write(out, &reduced, &context.kit, options)?;
 
     // Unless the instructor publishes the full rubrics, remove the private details of the criteria.
     let criteria = if options.full_rubrics {

@@ -4,14 +4,13 @@
 //! to the programs in `target/`, and a shell script named `cargo`. In that script, `cargo build`
 //! does nothing, and `cargo run` only starts a program.
 
-use std::fs::{self, File, Permissions};
-use std::io::{self, ErrorKind, Read};
-use std::os::unix::fs::{OpenOptionsExt, PermissionsExt, symlink};
+use std::fs::Permissions;
+use std::io::{self, ErrorKind};
+use std::os::unix::fs::{PermissionsExt, symlink};
 use std::path::Path;
 
-use nix::fcntl::OFlag;
-
 use super::diagnostics::plain;
+use super::program_stand_in::{quote, take_note};
 use super::rustc::Crates;
 use moulinette_host::permissions;
 
@@ -79,30 +78,8 @@ impl Crates {
 /// Returns the arguments of a cargo command that the script has refused to a test, such as
 /// `clippy`, and removes the record. `folder` is the test's working directory.
 pub fn take_refused_command(folder: &Path) -> Option<String> {
-    // The test may have put a link or a FIFO in the file's place.
-    let path = folder.join(REFUSAL_FILE);
-    let file = File::options()
-        .read(true)
-        .custom_flags((OFlag::O_NOFOLLOW | OFlag::O_NONBLOCK).bits())
-        .open(&path)
-        .ok()?;
-    let is_plain = file.metadata().is_ok_and(|file| file.is_file());
-    if !is_plain {
-        return None;
-    }
-
-    let mut command = String::new();
-    let read = file
-        .take(MAX_COMMAND_BYTES as u64)
-        .read_to_string(&mut command);
-    fs::remove_file(path).ok()?;
-    read.ok()?;
+    let command = take_note(&folder.join(REFUSAL_FILE))?;
     Some(plain(command.trim(), MAX_COMMAND_BYTES))
-}
-
-/// Quotes `text`, so that a shell reads it as a single word.
-fn quote(text: &str) -> String {
-    format!("'{}'", text.replace('\'', r"'\''"))
 }
 
 #[cfg(test)]

@@ -119,9 +119,6 @@ pub enum TestResult {
 pub struct Reply {
     /// The result.
     pub result: TestResult,
-    /// The CPU time of the test in microseconds. The value is trusted only when the reference is
-    /// tested.
-    pub cpu_us: u64,
     /// The file and line of the most relevant panic, such as `src/lib.rs:12`. May be empty.
     pub place: String,
     /// The message of the panic at `place`. For [`TestResult::Unavailable`], this is the compiler's
@@ -175,12 +172,11 @@ impl Reply {
     /// start with `token`, a secret that the grader gave the harness, and the exit status must be
     /// the status that is derived from the token and the result.
     pub fn authenticate(sent: &[u8], exit_status: i32, token: u64) -> Option<Self> {
-        // The first line is `TOKEN RESULT CPU_US`. The second has the place of a panic, such as
+        // The first line is `TOKEN RESULT`. The second has the place of a panic, such as
         // `src/lib.rs:12`, and the rest is its message. Both may be empty.
         let text = str::from_utf8(sent).ok()?;
         let after_token = text.strip_prefix(&format!("{token:016x} "))?;
-        let (first_line, panic) = after_token.split_once('\n')?;
-        let (result_word, cpu_us) = first_line.split_once(' ')?;
+        let (result_word, panic) = after_token.split_once('\n')?;
         let (place, message) = panic.split_once('\n')?;
 
         let result = match result_word {
@@ -195,7 +191,6 @@ impl Reply {
 
         Some(Self {
             result,
-            cpu_us: cpu_us.parse().ok()?,
             place: place.to_owned(),
             message: message.to_owned(),
         })
@@ -272,8 +267,8 @@ mod tests {
             let result = |sent: &str, status| {
                 Some(Reply::authenticate(sent.as_bytes(), status, token)?.result)
             };
-            let pass = format!("{token:016x} passed 7\n\n");
-            let failure = format!("{token:016x} failed 7\n\n");
+            let pass = format!("{token:016x} passed\n\n");
+            let failure = format!("{token:016x} failed\n\n");
             assert_eq!(result(&pass, passed), Some(TestResult::Passed));
             assert_eq!(result(&failure, failed), Some(TestResult::Failed));
 
@@ -283,7 +278,7 @@ mod tests {
                 (&failure, passed),
                 (&format!("{failure}{pass}"), passed),
                 (&format!("x{pass}"), passed),
-                (&format!("{:016x} passed 7\n\n", token ^ 1), passed),
+                (&format!("{:016x} passed\n\n", token ^ 1), passed),
                 (&pass[..20], passed),
                 ("", passed),
             ] {

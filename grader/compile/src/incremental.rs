@@ -74,6 +74,10 @@ fn is_reliable(built: &Result<Built<Programs>, BuildError>) -> bool {
         Ok(Err(RunResults::BuildFailed { errors, .. })) => {
             errors.iter().any(|error| error.line > 0)
         }
+        Ok(Ok(programs)) => {
+            let mut errors = programs.unavailable.values().flatten();
+            errors.all(|error| error.line > 0)
+        }
         Ok(_) => true,
         Err(_) => false,
     }

@@ -36,6 +36,7 @@ pub mod lints;
 mod macros;
 pub mod partial;
 pub mod prebuilt;
+pub mod program_stand_in;
 pub mod programs;
 pub mod reference;
 mod runners;

@@ -13,15 +13,13 @@ use fs_err as fs;
 use super::context::{Context, Environment, PrepareError};
 use super::kit::file_error;
 use super::partial::{Disabled, Losses};
+use super::reference;
 use super::rustc::{BuildError, Builder, Crates, Program, flags};
 use super::scaffold::{self, Parts};
-use super::{reference, suite};
 use moulinette_course::catalog::Package;
 use moulinette_course::checks;
 use moulinette_host::scheduler::Stage;
 use moulinette_host::{cache, permissions};
-use moulinette_model::scope::Scope;
-use moulinette_submission::policy::Admitted;
 
 /// The purpose of a program that is built from the reference, which decides the compiler flags.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -46,61 +44,6 @@ pub fn runner(context: &Context) -> Result<Option<Program>, PrepareError> {
     }))
 }
 
-/// Returns the path of the reference's test program at `index` in the listing. A missing program is
-/// built if `may_build` is set.
-///
-/// Returns `None` if the program is missing and may not be built, or if the course is a handout
-/// that lacks it.
-pub fn test_program(
-    context: &Context,
-    index: usize,
-    may_build: bool,
-) -> Result<Option<PathBuf>, PrepareError> {
-    let prebuilt = context.kit.reference_tests.get(&index);
-    if prebuilt.is_some() || context.env.course.handout().is_some() {
-        return Ok(prebuilt.cloned());
-    }
-
-    let name = format!("tests{index}");
-    if !may_build {
-        let stored = stored_path(context, &name);
-        return Ok(is_intact(&stored).then_some(stored));
-    }
-
-    let build = |builder: &Builder<'_>, admitted: &Admitted, crates: &Crates| {
-        let listed = &context.package.suite.listing.programs[index];
-        Ok(suite::build_one(builder, admitted, crates, listed)?.path)
-    };
-    build_once(context, &name, Purpose::Checking, build).map(Some)
-}
-
-/// Returns the path of the reference's executable `name`. A missing executable is built if
-/// `may_build` is set.
-///
-/// Returns `None` if the executable is missing and may not be built, or if the course is a handout.
-pub fn program(
-    context: &Context,
-    name: &str,
-    may_build: bool,
-) -> Result<Option<PathBuf>, PrepareError> {
-    if context.env.course.handout().is_some() {
-        return Ok(None);
-    }
-
-    let stored_name = format!("program-{name}");
-    if !may_build {
-        let stored = stored_path(context, &stored_name);
-        return Ok(is_intact(&stored).then_some(stored));
-    }
-
-    let build = |_: &Builder<'_>, _: &Admitted, crates: &Crates| {
-        let problem = format!("the reference has no program `{name}`");
-        let built = crates.programs.get(name).cloned();
-        built.ok_or_else(|| reference::invalid(&context.package.exercise, problem))
-    };
-    build_once(context, &stored_name, Purpose::Checking, build).map(Some)
-}
-
 /// Returns the path of the acceptor, the program that calls the `accept` functions of the cases.
 /// The acceptor is built if it is missing or damaged.
 pub fn acceptor(context: &Context) -> Result<PathBuf, PrepareError> {
@@ -113,12 +56,9 @@ pub fn acceptor(context: &Context) -> Result<PathBuf, PrepareError> {
         main: checks::acceptor::source(&context.env.course, &context.package.exercise.id),
         checks: Vec::new(),
     };
-    build_once(
-        context,
-        "acceptor",
-        Purpose::Checking,
-        |builder, _, crates| Ok(builder.program(&scaffold, crates)?.path),
-    )
+    build_once(context, "acceptor", Purpose::Checking, |builder, crates| {
+        Ok(builder.program(&scaffold, crates)?.path)
+    })
 }
 
 /// Returns the path of the baseline: the reference's workloads, which budgets are measured against.
@@ -140,7 +80,7 @@ fn build_runner(
     let scaffold = scaffold::runner(&context.package, parts);
     let name = format!("{:.8}", blake3::hash(scaffold.main.as_bytes()).to_hex());
 
-    build_once(context, &name, purpose, |builder, _, crates| {
+    build_once(context, &name, purpose, |builder, crates| {
         let program = builder.program(&scaffold, crates)?;
         // Only a submission may lack an item that the checks need.
         if let Some(Disabled { name, loss, .. }) = program.lost.parts.first() {
@@ -157,13 +97,13 @@ fn build_runner(
 /// Returns the path of the reference's program `name` in the kit, and builds the program unless the
 /// kit has an intact copy.
 ///
-/// To build it, this compiles the reference and calls `build` with the reference's sources and
+/// To build it, this compiles the reference and calls `build` with the reference's
 /// compiled crates. `build` returns the path of the new program, which is then copied into the kit.
 fn build_once(
     context: &Context,
     name: &str,
     purpose: Purpose,
-    build: impl FnOnce(&Builder<'_>, &Admitted, &Crates) -> Result<PathBuf, BuildError>,
+    build: impl FnOnce(&Builder<'_>, &Crates) -> Result<PathBuf, BuildError>,
 ) -> Result<PathBuf, PrepareError> {
     let path = stored_path(context, name);
     if is_intact(&path) {
@@ -186,8 +126,8 @@ fn build_once(
         ..context.builder(&workdir)
     };
     let sources = reference::sources(&context.env.course, &context.package);
-    let (solution, crates) = reference::crates(&builder, &context.package.exercise, sources)?;
-    let built = build(&builder, &solution, &crates)?;
+    let (_, crates) = reference::crates(&builder, &context.package.exercise, sources)?;
+    let built = build(&builder, &crates)?;
 
     install(&built, &path).map_err(file_error("write", &path))?;
     Ok(path)
@@ -243,7 +183,7 @@ pub async fn add_runner(context: &mut Context) -> Result<(), PrepareError> {
     Ok(())
 }
 
-/// Builds the reference's test programs and baseline, and returns a copy of `context` whose kit has
+/// Builds the acceptor and the baseline, and returns a copy of `context` whose kit has
 /// their paths.
 fn with_reference_programs(context: &Context) -> Result<Context, PrepareError> {
     let mut extended = context.clone();
@@ -258,11 +198,6 @@ fn with_reference_programs(context: &Context) -> Result<Context, PrepareError> {
         return Ok(extended);
     }
 
-    for index in suite::selected(&context.package.suite, &Scope::All) {
-        if let Some(path) = test_program(context, index, true)? {
-            kit.reference_tests.insert(index, path);
-        }
-    }
     if context.package.workload.is_some() {
         kit.baseline = Some(baseline(context)?);
     }

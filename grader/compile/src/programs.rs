@@ -14,6 +14,7 @@ use super::context::{Context, PrepareError};
 use super::interface;
 use super::partial::Losses;
 use super::prebuilt;
+use super::program_stand_in::{self, Unavailable};
 use super::reference::{self, is_reference};
 use super::runners::{BuiltRunners, Runners};
 use super::rustc::{
@@ -46,6 +47,8 @@ pub struct Programs {
     /// The bench, which runs the workloads of budgets, or the reason why the bench does not
     /// compile. The bench is usually the same program as `runner`.
     pub bench: Option<Result<Arc<Executable>, NotCompiled>>,
+    /// The exercise's programs that are missing or do not compile.
+    pub unavailable: Unavailable,
     /// The findings of the policy and the compiler.
     pub findings: Vec<Finding>,
     /// The paths of the Rust files that the student wrote, as panics name them.
@@ -302,6 +305,13 @@ pub(super) fn build_checks(
         Err(rejected) => return Ok(Err(rejected)),
     };
 
+    // Only a student's work may have a program that does not compile.
+    let unavailable = crates.unavailable.clone();
+    let errors = program_stand_in::list_errors(&unavailable);
+    if !errors.is_empty() && is_reference(context, admitted) {
+        return Ok(Err(RunResults::BuildFailed { errors, findings }));
+    }
+
     // Cases need no test program, since they run a program among `crates`.
     let build_tests = || {
         if !needs_tests(context, scope) {
@@ -348,6 +358,7 @@ pub(super) fn build_checks(
         tests,
         runner,
         bench: bench.map(Ok),
+        unavailable,
         findings,
         own_files: own_files(admitted),
         compilations,

@@ -3,6 +3,7 @@
 use std::fmt::Display;
 
 use super::context::Context;
+use super::program_stand_in;
 use super::rustc::{BuildError, Builder, Crates, Emit};
 use moulinette_course::Course;
 use moulinette_course::catalog::Package;
@@ -100,9 +101,17 @@ pub(super) fn crates(
     sources: Sources,
 ) -> Result<(Admitted, Crates), BuildError> {
     let admitted = admit(exercise, sources)?;
-    let (crates, _) = builder
+    let (crates, findings) = builder
         .crates(&admitted, Emit::Code)?
         .map_err(|rejected| rejection(exercise, &rejected))?;
+
+    let errors = program_stand_in::list_errors(&crates.unavailable);
+    if !errors.is_empty() {
+        return Err(rejection(
+            exercise,
+            &RunResults::BuildFailed { errors, findings },
+        ));
+    }
     Ok((admitted, crates))
 }
 

@@ -3,6 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, OnceLock};
 
+use sandbox::{Outcome, Resource, Termination};
+
 use super::context::{Context, PrepareError};
 use super::macros::Macros;
 use super::rustc::{BuildError, Builder, Crates, NotCompiled, TestProgram};
@@ -74,26 +76,18 @@ pub(super) fn build(
     let mut order: Vec<usize> = indices.iter().copied().collect();
     order.sort_by_key(|index| suite.is_secret(&listings[*index]));
 
-    // The builder stores in `exhausted` the outcome of the first compiler call that reaches a time
-    // or resource limit.
-    let exhausted = OnceLock::new();
-    let builder = &Builder {
-        exhausted: Some(&exhausted),
-        ..*builder
-    };
-
     let mut programs = BTreeMap::new();
+    let mut exhausted = OnceLock::<Outcome>::new();
     for index in order {
-        // After such a call, build no further program, since each could use up the whole limit
-        // again. Cargo would stop here too.
-        if let Some(outcome) = exhausted.get() {
-            let reason = format!(
-                "the compiler {} on an earlier test program",
-                outcome.termination
-            );
-            programs.insert(index, Err(NotCompiled::Other { reason }));
-            continue;
+        // Each program has its own time and memory, but the disk limit is for the whole build.
+        let reached_limit = exhausted.get().map(|outcome| outcome.termination);
+        if reached_limit != Some(Termination::Exhausted(Resource::Disk)) {
+            exhausted = OnceLock::new();
         }
+        let builder = &Builder {
+            exhausted: Some(&exhausted),
+            ..*builder
+        };
 
         let listed = &listings[index];
         let program = match build_one(builder, admitted, crates, listed) {

@@ -3,7 +3,6 @@
 use std::ffi::OsString;
 
 use futures_util::future::try_join_all;
-use judge::Hangs;
 
 use moulinette_compile::context::Context;
 use moulinette_compile::programs::Programs;
@@ -49,9 +48,6 @@ pub struct RunOptions {
     pub seed: u64,
     /// Whether to shrink counterexamples. Shrinking is slow and changes no verdict.
     pub shrink: bool,
-    /// Whether the submission is the reference. A test that hangs is then not run a second time to
-    /// learn how long the reference takes.
-    pub is_reference: bool,
     /// Environment variables for the submission's runner and bench.
     pub env: Vec<(OsString, OsString)>,
     /// The receiver of the stamps that instrumented code leaves.
@@ -79,18 +75,16 @@ pub(crate) async fn run_checks(
         functional.clear();
     }
 
-    // After a confirmed hang in a public check, public checks and budgets get shorter limits.
-    let mut hangs = Hangs::default();
     let (mut checks, mut budgets) = if let Scope::FailFast(_) = scope {
-        let checks = run_until_failure(context, programs, &functional, options, &mut hangs).await?;
-        let budgets = run_budgets(context, programs, budgets, options, hangs).await?;
+        let checks = run_until_failure(context, programs, &functional, options).await?;
+        let budgets = run_budgets(context, programs, budgets, options).await?;
         (checks, budgets)
     } else {
         let (public, hidden) = split_public(&functional);
-        let mut checks = run_public(context, programs, &public, options, &mut hangs).await?;
+        let mut checks = run_public(context, programs, &public, options).await?;
 
         // The budgets are one long job, so they start first.
-        let measuring = run_budgets(context, programs, budgets, options, hangs);
+        let measuring = run_budgets(context, programs, budgets, options);
         let judging = run_hidden(context, programs, &hidden, options);
         let (budgets, judged) = tokio::try_join!(biased; measuring, judging)?;
         checks.extend(judged);
@@ -118,12 +112,11 @@ async fn run_until_failure(
     programs: &Programs,
     ids: &[CheckId],
     options: &RunOptions,
-    hangs: &mut Hangs,
 ) -> Result<Vec<CheckRecord>, RunError> {
     let mut records = Vec::new();
     for chunk in ids.chunks(FAIL_FAST_BATCH) {
         let (public, hidden) = split_public(chunk);
-        records.extend(run_public(context, programs, &public, options, hangs).await?);
+        records.extend(run_public(context, programs, &public, options).await?);
         records.extend(run_hidden(context, programs, &hidden, options).await?);
 
         if records.iter().any(|record| !record.verdict.earns()) {
@@ -138,33 +131,21 @@ fn split_public(ids: &[CheckId]) -> (Vec<CheckId>, Vec<CheckId>) {
     ids.iter().cloned().partition(|id| id.kind().is_test())
 }
 
-/// Runs the public checks `ids`, and returns their results. The checks are split into rounds that
-/// run one after the other, and each round into batches that run concurrently.
-///
-/// `hangs` records whether the submission was seen to loop or block forever, which shortens later
-/// time limits. `hangs` is updated after each round.
+/// Runs the public checks `ids` in concurrent batches.
 async fn run_public(
     context: &Context,
     programs: &Programs,
     ids: &[CheckId],
     options: &RunOptions,
-    hangs: &mut Hangs,
 ) -> Result<Vec<CheckRecord>, RunError> {
-    let mut records = Vec::new();
-    for round in batches::public_rounds(ids, &context.package) {
-        let hangs_before = *hangs;
-        let mut jobs = Vec::new();
-        for batch in round {
-            let work = move |job: &CheckJob<'_>| job.public(&batch, hangs_before);
-            jobs.push(check_job(context, programs, options, work));
-        }
-
-        for (batch_records, hangs_after) in try_join_all(jobs).await? {
-            records.extend(batch_records);
-            *hangs = hangs.union(hangs_after);
-        }
+    let mut jobs = Vec::new();
+    for batch in batches::public(ids, &context.package) {
+        let work = move |job: &CheckJob<'_>| job.public(&batch);
+        jobs.push(check_job(context, programs, options, work));
     }
-    Ok(records)
+
+    let batch_records = try_join_all(jobs).await?;
+    Ok(batch_records.into_iter().flatten().collect())
 }
 
 /// Runs the hidden checks `ids` in concurrent batches.
@@ -190,7 +171,6 @@ async fn run_budgets(
     programs: &Programs,
     ids: Vec<CheckId>,
     options: &RunOptions,
-    hangs: Hangs,
 ) -> Result<Vec<CheckRecord>, RunError> {
     match programs.bench.clone() {
         None => Ok(Vec::new()),
@@ -203,7 +183,7 @@ async fn run_budgets(
             let env = options.env.clone();
             let own_files = programs.own_files.clone();
             let job = move |context: &Context| {
-                performance::measure(context, &bench, &ids, hangs, &env, &own_files)
+                performance::measure(context, &bench, &ids, &env, &own_files)
             };
             context.job(Stage::Budgets, job).await
         }

@@ -105,7 +105,11 @@ impl Replay {
             _ => BuildMode::Debug(&scope),
         };
         let stage = BuildStage::new(grader, package);
-        let Build { context, programs } = match stage.build(sources.clone(), mode).await? {
+        let admitted = match stage.admit(sources.clone()).await {
+            Ok(admitted) => admitted,
+            Err(refused) => return Ok(Err(refused)),
+        };
+        let Build { context, programs } = match stage.compile(admitted, mode).await? {
             Ok(build) => build,
             Err(rejected) => return Ok(Err(rejected)),
         };

@@ -110,11 +110,6 @@ impl Workdir {
         }
         Ok(root)
     }
-
-    /// Removes a subdirectory, so that [`Self::scratch_with`] fills it again.
-    pub fn discard(&self, scratch: &Path) -> Result<(), WorkdirError> {
-        remove_tree(scratch).map_err(|error| self.error(error))
-    }
 }
 
 impl Drop for Workdir {

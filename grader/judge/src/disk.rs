@@ -151,13 +151,6 @@ impl Meter {
         self.result()
     }
 
-    /// Returns whether the program has added files, and the folder now holds at least half of the
-    /// limit.
-    pub fn has_left_much(&self) -> bool {
-        let before = self.ceiling - self.limit.bytes;
-        self.used > before && self.used >= self.limit.bytes / 2
-    }
-
     /// Returns the error for a program that the kernel ended because one file grew too large.
     /// Returns `None` if the host's own limit on file sizes is below the disk limit, because the
     /// program is then not at fault.

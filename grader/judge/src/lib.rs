@@ -100,7 +100,7 @@ pub use property::{
 pub use reason::Reason;
 pub use replay::{ReplayedCall, StoredScript};
 pub use subject::{Subject, Termination, Traced, Transcript};
-pub use timeouts::{Cost, Hang, Hangs, Timeouts};
+pub use timeouts::{Hang, Timeouts};
 pub use timing::BenchError;
 
 #[doc(hidden)]

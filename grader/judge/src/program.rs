@@ -17,7 +17,7 @@ use crate::sanitize::sanitize;
 use crate::subject::Subject;
 use crate::test_case::SELECT_CHECKS_RS;
 use crate::timeouts::Timeouts;
-use crate::timing::{Bench, InternalError};
+use crate::timing::{Bench, InternalError, Settings};
 use crate::wire::{Budget, Event, Request, Status, Study, Survey};
 
 mod check_result;
@@ -177,11 +177,10 @@ fn answer_request<L: Protocol>(
             baseline,
             budgets,
             timeouts,
-            hangs,
         } => {
             // `candidate` and `baseline` are the commands that start the workloads, built with the
             // submission and with the reference respectively.
-            let bench = Bench::for_grading(&candidate, &baseline, timeouts, hangs);
+            let bench = Bench::new(&candidate, &baseline, timeouts, Settings::default());
             measure_budgets(bench, &budgets, judge.events)?;
         }
     }
@@ -369,14 +368,8 @@ impl<'a, L: Protocol> Judge<'a, L> {
     ) -> Result<(), JudgeError> {
         let check = self.find(name)?;
 
-        // Reduced limits follow the speed of this program, which may or may not be optimised. They
-        // must therefore decide no verdict.
-        submission.restore_limits();
-
-        // The counters of CPU time and process starts include earlier checks, so note their values.
+        submission.reset();
         let started = Instant::now();
-        let cpu_before = submission.cpu();
-        let starts_before = submission.starts();
 
         // `runner` is the property runner, which runs the check's scripts. In a replay,
         // `finish_replay` replaces the verdict if the stored script no longer fits the check.
@@ -399,9 +392,9 @@ impl<'a, L: Protocol> Judge<'a, L> {
         }
 
         let wall_ms = started.elapsed().as_secs_f64() * 1e3;
-        let cpu_ms = (submission.cpu() - cpu_before).as_secs_f64() * 1e3;
+        let cpu_ms = submission.cpu().as_secs_f64() * 1e3;
         // Count the restarts of the submission's process. Its very first start is not a restart.
-        let restarts = submission.starts().saturating_sub(starts_before.max(1));
+        let restarts = submission.starts().saturating_sub(1);
 
         // These are the crashes and hangs that did not recur when their script was repeated.
         let unreproduced = submission.take_unreproduced();

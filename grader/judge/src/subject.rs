@@ -45,6 +45,10 @@ pub trait Subject<L: Protocol> {
         self.begin();
     }
 
+    /// Gives the following scripts their full time limits. A hang shortens the limits for the sake
+    /// of shrinking, so this must be called before scripts that can decide a verdict.
+    fn restore_limits(&mut self) {}
+
     /// Returns whether the scripts since [`Self::begin`] have each taken most of their time limit.
     fn is_slow(&self) -> bool {
         false

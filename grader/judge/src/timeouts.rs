@@ -1,10 +1,8 @@
-//! Time limits, and how they shrink once a submission is known to hang.
+//! Time limits, and the shorter limits under which a script that hangs is shrunk.
 //!
-//! An endless loop cannot be told from slow code, so the first one gets the full limit. If the
-//! reference does the same work in a small fraction of that limit, the hang is *confirmed*. Later
-//! calls then get a generous multiple of the reference's time instead of the full limit. Every
-//! check still runs, and work that is expensive for the reference keeps the full limit. Each
-//! hidden check starts with the full limit again.
+//! An endless loop cannot be told from slow code, so only the full limit decides a verdict. If the
+//! reference does the same work in a small fraction of that limit, the hang is *confirmed*.
+//! Shrinking then allows each call a generous multiple of the reference's time.
 
 use std::fmt;
 use std::time::Duration;
@@ -67,34 +65,25 @@ impl fmt::Display for Hang {
 
 /// The time that the reference needs for some work.
 #[derive(Debug, Clone, Copy, Default)]
-pub struct Cost {
+pub(crate) struct Cost {
     /// CPU time of all threads.
     pub cpu: Duration,
     /// Elapsed time.
     pub wall: Duration,
 }
 
-/// The kinds of hang that have been confirmed in a submission. A confirmed hang reduces later time
-/// limits. Deadlocks are not recorded, because they are detected without waiting for a limit.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Hangs {
+/// The kinds of hang that have been confirmed in one search, and that shorten the limits of its
+/// shrinking. Deadlocks are not recorded, because they are detected without waiting for a limit.
+#[derive(Debug, Clone, Copy, Default)]
+pub(crate) struct Hangs {
     busy: bool,
     idle: bool,
 }
 
 impl Hangs {
     /// Returns whether any hang is confirmed.
-    pub fn any(self) -> bool {
+    pub(crate) fn any(self) -> bool {
         self.busy || self.idle
-    }
-
-    /// Returns the kinds of hang that are confirmed in `self` or in `other`.
-    #[must_use]
-    pub fn union(self, other: Self) -> Self {
-        Self {
-            busy: self.busy || other.busy,
-            idle: self.idle || other.idle,
-        }
     }
 
     /// Records that a run ended with `hang`. `full` are the unreduced time limits, and `reference`
@@ -102,7 +91,7 @@ impl Hangs {
     ///
     /// Exceeding the CPU limit confirms a hang only if the reference needs very little CPU time.
     /// Otherwise the submission may just be slow.
-    pub fn record(&mut self, hang: Hang, full: Timeouts, reference: Cost) {
+    pub(crate) fn record(&mut self, hang: Hang, full: Timeouts, reference: Cost) {
         match hang {
             Hang::Deadlock => {}
             Hang::Busy => {
@@ -115,7 +104,7 @@ impl Hangs {
 
     /// Returns the time limits for an operation that takes the reference the time `reference`. The
     /// limits are `full` unless a hang is confirmed, and never exceed `full`.
-    pub fn timeouts(self, full: Timeouts, reference: Cost) -> Timeouts {
+    pub(crate) fn timeouts(self, full: Timeouts, reference: Cost) -> Timeouts {
         let mut limits = full;
         if self.busy {
             let floor = (full.cpu_ms / CPU_DIVISOR).max(MIN_CPU_MS);
@@ -155,19 +144,6 @@ mod tests {
         );
         assert_eq!(hangs.timeouts(full, cost(3)).cpu_ms, 300);
         assert_eq!(hangs.timeouts(full, cost(30)), full);
-    }
-
-    #[test]
-    fn a_union_keeps_both_kinds_of_hang() {
-        let full = Timeouts::default();
-        let [busy, idle] = [Hang::Busy, Hang::Idle].map(|hang| {
-            let mut hangs = Hangs::default();
-            hangs.record(hang, full, cost(0));
-            hangs
-        });
-
-        let limits = busy.union(idle).timeouts(full, cost(0));
-        assert!(limits.cpu_ms < full.cpu_ms && limits.idle_ms < full.idle_ms);
     }
 
     #[test]

@@ -23,7 +23,7 @@
 use std::time::Instant;
 
 use crate::process::launcher::Launcher;
-use crate::timeouts::{Hang, Hangs, Timeouts};
+use crate::timeouts::{Hang, Timeouts};
 use crate::violation::Violation;
 use crate::wire::{Bound, Budget, Event, Status};
 
@@ -99,19 +99,6 @@ impl Bench {
             settings,
             prepared: String::new(),
         }
-    }
-
-    /// Creates a bench with the default settings. `hangs` says whether the submission hung in the
-    /// public checks, which shortens its time limits.
-    pub(crate) fn for_grading(
-        candidate: &Launcher,
-        baseline: &Launcher,
-        timeouts: Timeouts,
-        hangs: Hangs,
-    ) -> Self {
-        let mut bench = Self::new(candidate, baseline, timeouts, Settings::default());
-        bench.candidate.hangs = hangs;
-        bench
     }
 
     /// Measures one budget on the submission (the candidate), and returns the event that reports
@@ -205,16 +192,13 @@ impl Bench {
         workload: &str,
         size: u64,
     ) -> Result<Pair<Batch>, BenchError> {
-        // The baseline goes first, because the submission's timeouts may depend on its cost.
         self.baseline
             .prepare(workload, size)
             .map_err(BenchError::blame_baseline)?;
-        self.candidate.reference = self.baseline.peak;
         self.candidate.prepare(workload, size)?;
         self.prepared = format!("the workload `{workload}` with size {size}");
 
         let baseline = self.baseline.run(1).map_err(BenchError::blame_baseline)?;
-        self.candidate.reference = self.baseline.peak;
         let candidate = self.candidate.run(1)?;
         Ok(Pair {
             baseline,
@@ -230,11 +214,6 @@ impl Bench {
         let batches = match order {
             Order::BaselineFirst => {
                 let baseline = self.run_baseline(iterations)?;
-
-                // If the submission has hung before, its timeouts are derived from the time of the
-                // baseline's slowest request (`peak`). `run_warm` runs some untimed iterations
-                // before the timed batch.
-                self.candidate.reference = self.baseline.peak;
                 let candidate = self.candidate.run_warm(iterations, warm_up)?;
                 Pair {
                     baseline,

@@ -10,7 +10,7 @@ use crate::process::launcher::Launcher;
 use crate::reason::Reason;
 use crate::replay::{ReplayedCall, StoredScript};
 use crate::subject::Termination;
-use crate::timeouts::{Hangs, Timeouts};
+use crate::timeouts::Timeouts;
 
 /// The request that a judge reads from standard input.
 #[derive(Debug, Clone, Serialize, Deserialize)]
@@ -70,8 +70,6 @@ pub enum Request {
         budgets: Vec<Budget>,
         /// The limits of one request to a bench.
         timeouts: Timeouts,
-        /// Whether the submission hung in the public checks, which shortens the time limits.
-        hangs: Hangs,
     },
 }
 

@@ -5,7 +5,7 @@
 use std::process::{Command, Stdio};
 
 use judge::wire::{Bound, Budget, Event, Request, Status};
-use judge::{Hangs, Launcher, Timeouts};
+use judge::{Launcher, Timeouts};
 
 const TOY: &str = env!("CARGO_BIN_EXE_toy");
 const TIMEOUTS: Timeouts = Timeouts {
@@ -63,7 +63,6 @@ fn measure(fault: &str) -> Status {
         baseline: stand_in("none"),
         budgets: vec![budget],
         timeouts: TIMEOUTS,
-        hangs: Hangs::default(),
     })
 }
 

@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use judge::timing::{Bench, Outcome, Settings};
 use judge::wire::{Bound, Budget, Event, Figures, Request, Status};
-use judge::{BenchError, Hang, Hangs, Launcher, Timeouts};
+use judge::{BenchError, Hang, Launcher, Timeouts};
 
 const TOY: &str = env!("CARGO_BIN_EXE_toy");
 
@@ -28,7 +28,6 @@ fn measure(part: &str, workload: &str, bound: Bound) -> (Status, String, Option<
             workload: workload.to_owned(),
             bound,
         }],
-        hangs: Hangs::default(),
         timeouts: Timeouts {
             cpu_ms: 500,
             idle_ms: 2000,

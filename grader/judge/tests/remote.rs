@@ -364,13 +364,13 @@ fn a_run_that_stalls_is_discarded() {
 }
 
 #[test]
-fn a_script_that_always_stalls_is_judged_and_counted_once() {
+fn a_script_that_always_stalls_is_inconclusive_and_counted_once() {
     let events = ask(&request(launcher(""), &["always_stalls"]));
 
     let Event::Check { verdict, runs, .. } = events[0] else {
         panic!("{events:?}")
     };
-    assert_eq!((verdict, runs), (Status::Passed, 1));
+    assert_eq!((verdict, runs), (Status::Inconclusive, 1));
 }
 
 #[test]
@@ -446,13 +446,14 @@ fn a_hang_is_classified_and_names_the_call() {
 }
 
 #[test]
-fn a_hang_does_not_shorten_the_limits_of_the_next_check() {
-    let events = ask(&request(launcher(""), &["loops", "dawdles_briefly"]));
-
-    let Event::Check { verdict, .. } = &events[1] else {
-        panic!("{events:?}")
-    };
-    assert_eq!(*verdict, Status::Passed);
+fn a_check_inherits_neither_limits_nor_statics() {
+    for names in [["loops", "dawdles_briefly"], ["sets_a_static"; 2]] {
+        let events = ask(&request(launcher(""), &names));
+        let Event::Check { verdict, .. } = &events[1] else {
+            panic!("{events:?}")
+        };
+        assert_eq!(*verdict, Status::Passed, "{names:?}");
+    }
 }
 
 #[test]

@@ -117,6 +117,9 @@ impl Log {
                 self.phase_start = self.checked.len();
                 write_first_results(&mut page, public, replayed, elapsed);
             }
+            Update::StoppedEarly(count) => {
+                page.text(0, WARNING, &tr!("watch-stopped", count = count))
+            }
             Update::Finished(id, card) => {
                 let card = card.in_language(locale::current());
                 if let Some(exercise) = card.exercise(id) {

@@ -18,8 +18,8 @@
 //! }
 //! ```
 //!
-//! If the host stalls in every repetition, the last run is judged. A property must therefore still
-//! accept a correct submission after a stall.
+//! If the host stalls in every repetition, the check is inconclusive, unless the last run violates
+//! the property. A property must therefore still accept a correct submission after a stall.
 //!
 //! The right answers after a [`sleep`] depend on the time that has really passed. A report therefore
 //! offers no test for a wrong answer in such a script.

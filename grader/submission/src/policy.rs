@@ -55,6 +55,15 @@ impl Admitted {
         &self.targets
     }
 
+    /// Removes from the crates to build each program for whose name `is_left_out` holds.
+    #[must_use]
+    pub fn without_programs(mut self, is_left_out: impl Fn(&str) -> bool) -> Self {
+        self.targets
+            .programs
+            .retain(|program| !is_left_out(&program.name));
+        self
+    }
+
     /// Returns the exercise that the sources were submitted for.
     pub fn exercise(&self) -> &Exercise {
         &self.exercise
@@ -120,6 +129,10 @@ pub fn scan(mut sources: Sources, exercise: &Exercise) -> Admission {
     // `entry` is the root file of the crate that the exercise is about, such as `src/lib.rs`.
     if let Some(entry) = &targets.entry
         && *entry != exercise.entry
+        && exercise
+            .programs
+            .iter()
+            .all(|program| program.path != *entry)
     {
         let finding = describe_other_root(&sources, entry, exercise);
         sources.findings.extend(finding);

@@ -24,8 +24,8 @@ pub struct Targets {
     pub library: Option<String>,
     /// The exercise's programs that the submission has, under the names that the course gives them.
     pub programs: Vec<Program>,
-    /// The root file of the crate that the exercise is about: its library, or its main program. If
-    /// the submission has no such crate, nothing is graded.
+    /// The root file of the crate that the exercise is about: its library, or its main program.
+    /// Another crate takes the place of a missing main program. Without an entry, nothing is graded.
     pub entry: Option<String>,
 }
 
@@ -53,6 +53,11 @@ impl Targets {
             && let Some(path) = targets.program(&main.name)
         {
             targets.entry = Some(path.to_owned());
+        }
+
+        // A missing program must not cost the checks of the other programs.
+        if entry_program(exercise).is_some() && targets.entry.is_none() {
+            targets.entry = targets.programs.first().map(|program| program.path.clone());
         }
         targets
     }

@@ -102,7 +102,7 @@ proptest! {
     /// Corrupting a failure never turns it into a pass.
     #[test]
     fn a_damaged_response_is_not_misread(at in any::<prop::sample::Index>(), bit in 0..8_u8, cut in any::<Option<prop::sample::Index>>(), passed in any::<bool>()) {
-        let mut answer = format!("{TOKEN:x} failed 0\ntests/spec.rs:1\nit failed").into_bytes();
+        let mut answer = format!("{TOKEN:x} failed\ntests/spec.rs:1\nit failed").into_bytes();
         prop_assert_eq!(verdict(answer.clone(), harness::status(TOKEN, false)), Verdict::Failed);
         let place = at.index(answer.len());
         answer[place] ^= 1 << bit;

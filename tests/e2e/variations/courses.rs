@@ -22,6 +22,7 @@ mod disk;
 mod doctests;
 mod general_crates;
 mod handouts;
+mod independence;
 mod integration;
 mod interface;
 mod interim;

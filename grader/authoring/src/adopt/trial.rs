@@ -17,7 +17,6 @@ use moulinette_course::Course;
 use moulinette_course::catalog::{Catalog, Package};
 use moulinette_course::listing::Listing;
 use moulinette_engine::grade::{self, Build, BuildMode, BuildStage, Grader, listing};
-use moulinette_engine::run::RunOptions;
 use moulinette_model::ids::CheckId;
 use moulinette_model::run_results::{CheckRecord, RunResults};
 use moulinette_model::scope::Scope;
@@ -156,11 +155,7 @@ async fn grade_solution(
     let tried_settings = exercise.settings.clone();
     let build = build_solution(grader, course, package, exercise).await?;
 
-    let options = RunOptions {
-        is_reference: true,
-        ..grader.options.clone()
-    };
-    let results = build.run_checks(&Scope::All, &options).await?;
+    let results = build.run_checks(&Scope::All, &grader.options).await?;
 
     // Change the settings to permit the code that the policy objected to.
     exercise.settings.allow_findings(&results);
@@ -179,7 +174,7 @@ async fn grade_solution(
         grader,
         course,
         package,
-        options,
+        options: grader.options.clone(),
         build: &build,
         checks: &checks,
     };

@@ -1,15 +1,12 @@
 //! Publishes the kit of an exercise: its compiled programs, libraries and generated code.
 
 use std::collections::BTreeMap;
-use std::io;
 use std::path::{Path, PathBuf};
 
 use super::HandoutError;
 use super::writer::Writer;
 use crate::leaks;
 use moulinette_compile::kit::{ExerciseKit, published};
-use moulinette_compile::reference;
-use moulinette_course::Course;
 use moulinette_course::catalog::Package;
 use moulinette_course::handout::Options;
 use moulinette_model::ids::ExerciseId;
@@ -21,17 +18,18 @@ use moulinette_model::ids::ExerciseId;
 /// kit of the complete exercise.
 pub(super) fn write(
     out: &mut Writer<'_>,
-    course: &Course,
     package: &Package,
     whole_kit: &ExerciseKit,
     options: Options,
 ) -> Result<(), HandoutError> {
     // 1. Leave out the files that would reveal a secret test or the solution. These include the
     //    outputs of the reference's build script that students do not need.
-    let mut kit = without_secret_tests(whole_kit, package);
+    let mut kit = whole_kit.clone();
+    if package.suite.graded_cases().all(|it| it.accept.is_none()) {
+        kit.acceptor = None;
+    }
     if !options.secret_tests {
         leaks::withhold_script_outputs(&mut kit, package);
-        remove_tests_with_solution(&mut kit, course, package)?;
     }
 
     // 2. Choose the place of each file. `layout.locate` maps a path in the built kit to its path in
@@ -57,7 +55,6 @@ pub(super) fn write(
     if options.public_only {
         index.baseline = None;
         index.reference_runner = None;
-        index.reference_tests.clear();
     }
     for program in &layout.programs {
         let is_acceptor = Some(program.source) == kit.acceptor.as_deref();
@@ -76,51 +73,6 @@ pub(super) fn write(
         index.digests.insert(PathBuf::from(path), digest);
     }
     out.write_file(&published::index(id), serde_json::to_vec_pretty(&index)?)
-}
-
-/// Returns `kit` without the reference's test programs that contain none of the tests of `package`.
-/// Those programs have only secret tests, which must not be published in compiled form either.
-fn without_secret_tests(kit: &ExerciseKit, package: &Package) -> ExerciseKit {
-    let published_tests = &package.suite.tests;
-    let mut kit = kit.clone();
-    if package.suite.graded_cases().all(|it| it.accept.is_none()) {
-        kit.acceptor = None;
-    }
-    kit.reference_tests.retain(|program, _| {
-        published_tests
-            .iter()
-            .any(|test| test.program == Some(*program))
-    });
-    kit
-}
-
-/// Removes from `kit` each of the reference's test programs that contains the text of a file of the
-/// solution, as it does after `include_str!("../src/lib.rs")`. Grading works without these
-/// programs, which serve only to shorten time limits.
-fn remove_tests_with_solution(
-    kit: &mut ExerciseKit,
-    course: &Course,
-    package: &Package,
-) -> io::Result<()> {
-    let mut solution = reference::sources(course, package);
-
-    // The solution consists of its code, and of `suite.work`: the other files that students must
-    // write themselves.
-    let mut texts: Vec<String> = solution.files.into_values().collect();
-    for path in &package.suite.work {
-        let bytes = solution.assets.remove(path).unwrap_or_default();
-        texts.push(String::from_utf8_lossy(&bytes).into_owned());
-    }
-    texts.retain(|text| !text.trim().is_empty());
-
-    for (index, path) in kit.reference_tests.clone() {
-        let bytes = fs_err::read(path)?;
-        let program = String::from_utf8_lossy(&bytes);
-        if texts.iter().any(|text| program.contains(text)) {
-            kit.reference_tests.remove(&index);
-        }
-    }
-    Ok(())
 }
 
 /// A file or folder of the built kit, and its place in the handout.
@@ -163,9 +115,6 @@ impl<'a> Layout<'a> {
         }
         if let Some(acceptor) = &kit.acceptor {
             programs.push(in_own_folder(acceptor, "acceptor"));
-        }
-        for (index, tests) in &kit.reference_tests {
-            programs.push(in_own_folder(tests, &format!("tests{index}")));
         }
 
         // `dependencies` is the folder of compiled libraries, and `generated` the output folder of
@@ -243,30 +192,5 @@ impl<'a> Layout<'a> {
             }
         }
         unreachable!("every file of a kit is a program, a library or generated code")
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use moulinette_course::testing::built_in_course;
-
-    #[test]
-    fn test_program_with_the_text_of_the_solution_is_removed() {
-        let course = built_in_course();
-        let package = Package::unlisted(&course, &"ex00".parse().unwrap()).unwrap();
-        let solution = course.bytes("reference/ex00/src/lib.rs").unwrap();
-
-        let folder = tempfile::tempdir().unwrap();
-        let mut kit = ExerciseKit::default();
-        for (index, data) in [solution, b"other data"].into_iter().enumerate() {
-            let path = folder.path().join(index.to_string());
-            fs_err::write(&path, [b"\x7fELF\xff", data, b"\xff"].concat()).unwrap();
-            kit.reference_tests.insert(index, path);
-        }
-
-        remove_tests_with_solution(&mut kit, &course, &package).unwrap();
-
-        assert_eq!(Vec::from_iter(kit.reference_tests.into_keys()), [1]);
     }
 }

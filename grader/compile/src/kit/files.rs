@@ -54,8 +54,6 @@ pub struct ExerciseKit {
     /// The path of the program that calls the `accept` functions of the cases, if that program is
     /// prebuilt.
     pub acceptor: Option<PathBuf>,
-    /// The reference's test programs that are prebuilt, by their index in the listing.
-    pub reference_tests: BTreeMap<usize, PathBuf>,
     /// Every file that grading uses, with its digest at build time.
     pub digests: BTreeMap<PathBuf, String>,
 }
@@ -156,7 +154,6 @@ impl ExerciseKit {
             &mut self.acceptor,
         ];
         paths.extend(optional.into_iter().flatten());
-        paths.extend(self.reference_tests.values_mut());
 
         for path in paths {
             *path = map(path);

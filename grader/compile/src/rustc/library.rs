@@ -13,10 +13,11 @@ use super::manifest_settings::add_program_variables;
 use super::restrictions::{UNSAFE_LINTS, outside_file, unsafe_code, write_sources};
 use super::{BuildError, Builder, Compilation, Crates, Purpose, causes, flag, flags};
 use crate::diagnostics::{self, Message};
-use crate::shims;
+use crate::{program_stand_in, shims};
 use moulinette_model::exercise::Module;
+use moulinette_model::locale::msg;
 use moulinette_model::run_results::{CompileError, RunResults};
-use moulinette_model::verdict::Finding;
+use moulinette_model::verdict::{Finding, FindingKind};
 use moulinette_submission::modules;
 use moulinette_submission::policy::{Admitted, rules};
 use moulinette_submission::sources::Sources;
@@ -64,8 +65,8 @@ impl Builder<'_> {
     /// to the files that the compiler read. `emit` says whether to generate code or only to
     /// type-check.
     ///
-    /// A program whose root file is missing is left out, so only the tests that start that program
-    /// fail.
+    /// A program that is missing or does not compile gets a [stand-in](program_stand_in). The
+    /// submission is rejected only if its library does not compile, or if no crate compiles.
     ///
     /// # Errors
     /// Fails only on a fault of the host or the sandbox.
@@ -93,7 +94,29 @@ impl Builder<'_> {
             unit_findings.retain(|finding| !findings.contains(finding));
             findings.extend(unit_findings);
 
-            self.add_output(unit, &mut crates)?;
+            let is_broken = unit
+                .program
+                .is_some_and(|name| crates.unavailable.contains_key(name));
+            if !is_broken {
+                self.add_output(unit, &mut crates)?;
+            }
+        }
+        if crates.unavailable.len() == units.len() {
+            return Ok(Compiled::Rejected(program_stand_in::list_errors(
+                &crates.unavailable,
+            )));
+        }
+
+        for program in &admitted.exercise().programs {
+            if admitted.targets().program(&program.name).is_none() {
+                crates.unavailable.insert(program.name.clone(), Vec::new());
+            }
+        }
+        for name in crates.unavailable.keys() {
+            let path = self.directory.join("debug").join(name);
+            crates.programs.insert(name.clone(), path.clone());
+            program_stand_in::write(name, &path)
+                .map_err(|source| BuildError::Write { path, source })?;
         }
 
         findings.extend(self.scan_work_files(admitted));
@@ -207,7 +230,8 @@ impl Builder<'_> {
     /// is already compiled, and receives the record of the compiler call.
     ///
     /// The inner error is [`Compiled::Refused`] if the crate reads a file outside the submission or
-    /// has forbidden unsafe code, and [`Compiled::Rejected`] if it does not compile.
+    /// has forbidden unsafe code, and [`Compiled::Rejected`] if the library does not compile. The
+    /// errors of a program are added to `crates`.
     fn compile_unit(
         &self,
         admitted: &Admitted,
@@ -260,7 +284,17 @@ impl Builder<'_> {
             let host = self.toolchain.host();
             reasons = causes::insert(reasons, &messages, admitted, self.kit, host);
         }
-        Ok(Err(Compiled::Rejected(reasons)))
+        let Some(name) = unit.program else {
+            return Ok(Err(Compiled::Rejected(reasons)));
+        };
+
+        findings.extend(
+            reasons
+                .first()
+                .map(|error| note_broken_program(name, error)),
+        );
+        crates.unavailable.insert(name.to_owned(), reasons);
+        Ok(Ok(findings))
     }
 
     /// Returns whether the submission fails to compile because its manifest names no edition, which
@@ -447,6 +481,22 @@ impl Builder<'_> {
         job.args.push(flag("--out-dir=", &self.out()));
         job.args.push(unit.root.join(unit.entry).into());
         job
+    }
+}
+
+/// Returns a finding that shows the `error` of the program `name`, which perhaps no check needs.
+fn note_broken_program(name: &str, error: &CompileError) -> Finding {
+    Finding {
+        kind: FindingKind::Files,
+        rule: "program-not-compiled".to_owned(),
+        file: error.file.clone(),
+        line: error.line,
+        column: 0,
+        message: msg!(
+            "files-broken-program",
+            program = name,
+            error = error.message.as_str()
+        ),
     }
 }
 

@@ -58,6 +58,8 @@ impl Builder<'_> {
         // compiling the crate with a given root file.
         let own_root = match target.kind {
             TargetKind::Lib => library,
+            // Lints have not seen such a program, even if it compiles as a test.
+            _ if crates.unavailable.contains_key(&target.name) => None,
             _ => targets.program(&target.name),
         };
         let subject = |entry| Subject {
@@ -68,7 +70,10 @@ impl Builder<'_> {
             is_secret: self.suite.is_secret(listed),
         };
 
-        let missing = format!("the file `{}` is missing", target.path);
+        let missing = match target.kind {
+            TargetKind::Lib => format!("the file `{}` is missing", target.path),
+            _ => crates.describe_unavailable(&target.name),
+        };
         let mut search = MergeSearch {
             builder: self,
             tried: Vec::new(),

@@ -8,6 +8,7 @@ use sandbox::{Job, Outcome, Profile};
 
 use super::{BuildError, Builder, Compilation, Purpose, extern_flag, flag, write};
 use crate::partial::{Editable, Losses};
+use crate::program_stand_in::Unavailable;
 use crate::{harness, macros};
 use moulinette_course::suite::Target;
 use moulinette_host::permissions;
@@ -40,8 +41,11 @@ pub struct TestProgram {
 pub struct Crates {
     /// The path of the compiled library, if the submission has a library.
     pub(crate) library: Option<PathBuf>,
-    /// The paths of the submission's executables, by program name.
+    /// The paths of the submission's executables, by program name. An unavailable program has a
+    /// [stand-in](crate::program_stand_in).
     pub programs: BTreeMap<String, PathBuf>,
+    /// The exercise's programs that are missing or do not compile.
+    pub unavailable: Unavailable,
     /// The path of the script that stands in for cargo. The script exists only if the exercise may
     /// start programs.
     pub cargo: PathBuf,
@@ -300,6 +304,23 @@ impl Crates {
         Self {
             cargo: directory.join("tools/cargo"),
             ..Self::default()
+        }
+    }
+
+    /// Returns the executable of the program `name`, unless the program is unavailable.
+    pub fn compiled_program(&self, name: &str) -> Option<&Path> {
+        let path = self.programs.get(name)?;
+        (!self.unavailable.contains_key(name)).then_some(path)
+    }
+
+    /// Returns the reason why the program `name` is unavailable.
+    pub fn describe_unavailable(&self, name: &str) -> String {
+        match self.unavailable.get(name).and_then(|errors| errors.first()) {
+            None => format!("the submission has no program `{name}`"),
+            Some(error) => format!(
+                "the program `{name}` does not compile: {}:{}: {}",
+                error.file, error.line, error.message
+            ),
         }
     }
 

@@ -9,11 +9,12 @@ use super::Grader;
 use crate::run::{self, RunError, RunOptions};
 use moulinette_compile::context::Context;
 use moulinette_compile::incremental::Incremental;
+use moulinette_compile::program_stand_in;
 use moulinette_compile::programs::{self, Built, Programs};
 use moulinette_course::catalog::Package;
 use moulinette_host::isolation;
 use moulinette_host::scheduler::{Queue, Stage};
-use moulinette_model::run_results::RunResults;
+use moulinette_model::run_results::{CompileError, RunResults};
 use moulinette_model::scope::Scope;
 use moulinette_model::verdict::Finding;
 use moulinette_submission::load::Sources;
@@ -65,7 +66,8 @@ impl<'a> BuildStage<'a> {
         }
     }
 
-    /// Applies the policy to `sources`, and compiles them if the policy admits them.
+    /// Applies the policy to `sources`, and compiles them if the policy admits them. Unlike
+    /// [`Self::compile`], this rejects the sources if any of their programs does not compile.
     ///
     /// # Errors
     ///
@@ -76,10 +78,19 @@ impl<'a> BuildStage<'a> {
         sources: Sources,
         mode: BuildMode<'_>,
     ) -> Result<Built<Build>, RunError> {
-        match self.admit(sources).await {
-            Ok(admitted) => self.compile(admitted, mode).await,
-            Err(refused) => Ok(Err(refused)),
-        }
+        let built = match self.admit(sources).await {
+            Ok(admitted) => self.compile(admitted, mode).await?,
+            Err(refused) => Err(refused),
+        };
+
+        let errors = list_errors(&built);
+        Ok(match built {
+            Ok(build) if !errors.is_empty() => {
+                let findings = build.programs.findings;
+                Err(RunResults::BuildFailed { errors, findings })
+            }
+            other => other,
+        })
     }
 
     /// Returns the policy's findings and the compiler's warnings that [`Self::build`] would report,
@@ -136,12 +147,13 @@ impl<'a> BuildStage<'a> {
         loop {
             let context = plain.with_crates(&crates).await?;
             let built = Self::compile_in(&context, admitted.clone(), mode).await?;
-            let Err(RunResults::BuildFailed { errors, .. }) = &built else {
+            let errors = list_errors(&built);
+            if errors.is_empty() {
                 return Ok(built);
-            };
+            }
 
             // The errors may show that a macro uses a further general crate.
-            let needed = plain.choose_crates(&admitted, errors);
+            let needed = plain.choose_crates(&admitted, &errors);
             if needed.is_subset(&crates) {
                 return Ok(built);
             }
@@ -202,6 +214,15 @@ impl<'a> BuildStage<'a> {
         };
         let reached_limits = context.reached_compiler_limits.lock();
         reached_limits.expect("no holder panics").clone()
+    }
+}
+
+/// Returns the compiler's errors in the library and the programs of a submission.
+fn list_errors(built: &Built<Build>) -> Vec<CompileError> {
+    match built {
+        Ok(build) => program_stand_in::list_errors(&build.programs.unavailable),
+        Err(RunResults::BuildFailed { errors, .. }) => errors.clone(),
+        Err(_) => Vec::new(),
     }
 }
 

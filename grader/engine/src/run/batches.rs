@@ -1,6 +1,6 @@
 //! Splits checks into batches that run concurrently.
 //!
-//! Batches can affect results, so they depend only on the exercise and never on the host.
+//! Each check has its own processes, folder and limits, so its batch does not affect its verdict.
 
 use moulinette_course::catalog::Package;
 use moulinette_model::exercise::Network;
@@ -24,27 +24,11 @@ const MAX_NETWORK_BATCHES: usize = 5;
 /// The IDs of the checks that one job runs in order.
 type Batch = Vec<CheckId>;
 
-/// The batches of checks that run at the same time.
-type Round = Vec<Batch>;
-
-/// Splits public checks into rounds that run one after the other. The batches of one round run
-/// concurrently.
-///
-/// Each batch has its own working directory. A hang shortens the time limits only in the same batch
-/// and in later rounds.
-pub(super) fn public_rounds(ids: &[CheckId], package: &Package) -> Vec<Round> {
-    let Some((first, rest)) = ids.split_first() else {
-        return Vec::new();
-    };
-    if ids.len() <= FAIL_FAST_BATCH || !may_split_public(package) {
-        let only_round = vec![ids.to_vec()];
-        return vec![only_round];
-    }
-
-    // The first test runs alone, so that a submission that always hangs gets the full time limit
-    // only once. A submission that hangs in later tests gets the full limit once per batch.
-    let first_round = vec![vec![first.clone()]];
-    vec![first_round, round_robin(rest, PUBLIC_BATCHES)]
+/// Splits public checks into batches.
+pub(super) fn public(ids: &[CheckId], package: &Package) -> Vec<Batch> {
+    let is_split = ids.len() > FAIL_FAST_BATCH && may_split_public(package);
+    let count = if is_split { PUBLIC_BATCHES } else { 1 };
+    round_robin(ids, count.min(ids.len()))
 }
 
 /// Returns whether running the exercise's public checks concurrently is safe and worth it.

@@ -45,7 +45,7 @@ impl Checking<'_> {
         let request = Request::Check {
             launcher: judging::for_judge(&launcher, metered, &self.limits)?,
             checks: names.iter().map(|name| (*name).to_owned()).collect(),
-            operations,
+            operations: operations.clone(),
             seed: self.seed,
             shrinks: self.shrinks,
             timeouts: timeouts(&self.limits),
@@ -60,8 +60,20 @@ impl Checking<'_> {
         ) {
             // Convert the events that the judge has printed to one result for each check.
             Ok(judged) => self.hidden_runs(names, judged),
-            // If the submission may have killed the judge, the checks count as crashed.
-            Err(error) => judging::blame_submission(error, self.sandbox, self.children, ids(names)),
+            Err(error) => {
+                let crashes =
+                    judging::blame_submission(error, self.sandbox, self.children, ids(names))?;
+                if names.len() == 1 {
+                    return Ok(crashes);
+                }
+
+                // The submission may have killed the judge, which costs only the check at fault.
+                let mut check_runs = Vec::new();
+                for name in names {
+                    check_runs.extend(self.hidden_with(&[name], operations.clone())?);
+                }
+                Ok(check_runs)
+            }
         }
     }
 

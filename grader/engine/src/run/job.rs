@@ -1,10 +1,6 @@
 //! Runs public or hidden checks as one job of the scheduler, and repeats those that the host may
 //! have disturbed.
 
-use std::cell::Cell;
-
-use judge::Hangs;
-
 use super::check_run::CheckRun;
 use super::checks::Checking;
 use super::public::Testing;
@@ -44,49 +40,34 @@ pub(super) async fn check_job<T: Send + 'static>(
 }
 
 impl CheckJob<'_> {
-    /// Runs the public checks `ids` in order, so that each check's time limits depend only on the
-    /// checks before it. Returns the results, and `hangs` updated with the hangs that occurred.
-    pub(super) fn public(
-        &self,
-        ids: &[CheckId],
-        mut hangs: Hangs,
-    ) -> Result<(Vec<CheckRecord>, Hangs), RunError> {
-        let records = self.settle_public(ids, |testing, id| testing.run(id, &mut hangs))?;
-        Ok((records, hangs))
+    /// Runs the public checks `ids` in order.
+    pub(super) fn public(&self, ids: &[CheckId]) -> Result<Vec<CheckRecord>, RunError> {
+        self.settle_public(ids, |testing, id| testing.run(id))
     }
 
     /// Calls `run` once for each of the public checks `ids`, and returns the final result of each
     /// check. `run` gets a `Testing`, which can run the submission's tests.
     ///
     /// [`repeat::settle`] repeats the checks whose failure the host may have caused. Each
-    /// repetition gets new working folders.
+    /// run of a check gets a new working directory.
     pub(crate) fn settle_public(
         &self,
         ids: &[CheckId],
         mut run: impl FnMut(&Testing<'_>, &CheckId) -> Result<CheckRun, RunError>,
     ) -> Result<Vec<CheckRecord>, RunError> {
-        let mut is_first_run = true;
-        repeat::settle(self.context, ids, |ids| {
-            let tests = self
-                .programs
-                .tests
-                .as_ref()
-                .expect("public checks were built");
+        let tests = self.programs.tests.as_ref();
+        let mut run_alone = |id: &CheckId| {
             let testing = Testing {
                 context: self.context,
-                tests,
+                tests: tests.expect("public checks were built"),
                 own_files: &self.programs.own_files,
                 options: self.options,
                 workdir: &self.context.workdir()?,
-                // The reference's tests are built on demand, to derive time limits after a hang.
-                // That build may have to wait for another job. A repetition must not start it,
-                // because all other jobs may be paused while the repetition runs.
-                may_build: is_first_run,
-                suspected: Cell::default(),
             };
-            is_first_run = false;
-
-            ids.iter().map(|id| run(&testing, id)).collect()
+            run(&testing, id)
+        };
+        repeat::settle(self.context, ids, |ids| {
+            ids.iter().map(&mut run_alone).collect()
         })
     }
 

@@ -105,8 +105,15 @@ pub(super) fn run(
     script_limits: &Limits,
 ) -> Result<Judged, JudgeError> {
     // The CPU time of the submission's processes counts towards the judge's own limit, so that
-    // limit must leave room for several scripts that time out.
-    let cpu = Limits::trusted().cpu.max(script_limits.cpu * 15);
+    // limit must leave each check room for several scripts that time out.
+    let check_count = match request {
+        Request::Study { .. } | Request::Survey { .. } => 1,
+        Request::Check { checks, .. } => checks.len(),
+        Request::Replay { cases, .. } => cases.len(),
+        Request::Measure { budgets, .. } => budgets.len(),
+    };
+    let cpu_per_check = Limits::trusted().cpu.max(script_limits.cpu * 15);
+    let cpu = cpu_per_check * check_count.max(1) as u32;
     let limits = Limits {
         cpu,
         wall: cpu * 4,

@@ -30,6 +30,8 @@ pub async fn run(
         return Ok(Vec::new());
     }
 
+    // To lints, a program that does not compile is like a missing program.
+    let admitted = admitted.without_programs(|name| programs.unavailable.contains_key(name));
     let compilations = programs.compilations.clone();
     let job = move |context: &Context| {
         let started = Instant::now();

@@ -3,7 +3,6 @@
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 
-use judge::Hangs;
 use judge::wire::{self, Bound, Event, Request};
 
 use crate::run::check_run::{CheckRun, Conditions};
@@ -32,8 +31,7 @@ const MALLOC_TUNABLES: &str =
 /// may have disturbed is repeated.
 ///
 /// `bench` is the program that runs the exercise's workloads on the submission, and `env` is added
-/// to its environment. The baseline is the same program built with the reference solution. `hangs`
-/// tells whether the submission hung in the public checks, which shortens the time limits.
+/// to its environment. The baseline is the same program built with the reference solution.
 ///
 /// # Errors
 ///
@@ -42,7 +40,6 @@ pub(super) fn measure(
     context: &Context,
     bench: &Executable,
     ids: &[CheckId],
-    hangs: Hangs,
     env: &[(OsString, OsString)],
     own_files: &OwnFiles,
 ) -> Result<Vec<CheckRecord>, RunError> {
@@ -65,7 +62,7 @@ pub(super) fn measure(
             env,
             own_files,
         };
-        let check_runs = measuring.measure(&budgets, hangs);
+        let check_runs = measuring.measure(&budgets);
         check_runs.map_err(|error| RunError::of_judge(error, context))
     })
 }
@@ -88,13 +85,12 @@ struct Measuring<'a> {
 impl Measuring<'_> {
     /// Measures the `budgets`, and returns a result for each, in order. A budget whose workload
     /// does not compile with the submission gets the verdict `NotCompiled` without being measured.
-    /// `hangs` tells whether the submission hung in earlier checks, which shortens the time limits.
-    fn measure(&self, budgets: &[Budget], hangs: Hangs) -> Result<Vec<CheckRun>, JudgeError> {
+    fn measure(&self, budgets: &[Budget]) -> Result<Vec<CheckRun>, JudgeError> {
         let measurable: Vec<&Budget> = budgets
             .iter()
             .filter(|budget| self.compile_error(budget).is_none())
             .collect();
-        let mut measured = self.run_judge(&measurable, hangs)?.into_iter();
+        let mut measured = self.run_judge(&measurable)?.into_iter();
 
         let mut check_runs = Vec::new();
         for budget in budgets {
@@ -133,8 +129,7 @@ impl Measuring<'_> {
     }
 
     /// Starts one judge to measure the `budgets`, and returns the results that the judge reports.
-    /// `hangs` tells whether the submission hung in earlier checks, which shortens the time limits.
-    fn run_judge(&self, budgets: &[&Budget], hangs: Hangs) -> Result<Vec<CheckRun>, JudgeError> {
+    fn run_judge(&self, budgets: &[&Budget]) -> Result<Vec<CheckRun>, JudgeError> {
         if budgets.is_empty() {
             return Ok(Vec::new());
         }
@@ -154,7 +149,6 @@ impl Measuring<'_> {
                 .map(|it| to_request(it, self.limit(it)))
                 .collect(),
             timeouts: timeouts(&limits),
-            hangs,
         };
 
         let judge = self.context.kit.judge();

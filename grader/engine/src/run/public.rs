@@ -7,7 +7,6 @@
 //! The result of a secret test has all details, for the staff. Output for students must come from a
 //! redacted scorecard, or from [`CheckRecord::to_secret`].
 
-use std::cell::Cell;
 use std::ffi::OsString;
 use std::hash::{BuildHasher, RandomState};
 use std::path::{Path, PathBuf};
@@ -16,7 +15,7 @@ use std::time::Instant;
 
 use judge::disk::{DiskLimit, Meter};
 use judge::monitor::{Monitor, POLL_INTERVAL};
-use judge::{Cost, Hang, Hangs, Timeouts};
+use judge::{Hang, Timeouts};
 use sandbox::{Job, Profile, Watchdog};
 
 use super::check_run::{CheckRun, Conditions};
@@ -26,7 +25,7 @@ use super::{RunError, RunOptions};
 use moulinette_compile::context::Context;
 use moulinette_compile::rustc::{TestProgram, test_files};
 use moulinette_compile::suite::Tests;
-use moulinette_compile::{harness, prebuilt, units};
+use moulinette_compile::{harness, units};
 use moulinette_course::cases::Case;
 use moulinette_course::suite::Test;
 use moulinette_host::advice;
@@ -44,6 +43,7 @@ mod execution;
 mod output;
 mod printed;
 mod test_reason;
+mod unavailable;
 mod uncompiled;
 mod written_files;
 
@@ -56,23 +56,20 @@ pub use uncompiled::charge_uncompiled;
 /// the exercise's limits, so the sandbox's limit is only a backstop.
 const WALL_FACTOR: u32 = 12;
 
+/// The name of the working directory of a test or a case.
+const RUN_FOLDER: &str = "run";
+
 /// The text in the message of a failed test which says that the test was refused a thread.
 const THREAD_REFUSED: &str = "a thread could not be started";
 
-/// Runs the public checks of one submission, in folders of its own.
+/// Runs one public check of a submission.
 pub(super) struct Testing<'a> {
     pub(super) context: &'a Context,
     pub(super) tests: &'a Tests,
     pub(super) own_files: &'a OwnFiles,
     pub(super) options: &'a RunOptions,
-    /// The parent of the folders that tests run in.
+    /// The parent of the folder that the check runs in. No other check uses it.
     pub(super) workdir: &'a Workdir,
-    /// Whether to compile a test program of the reference if the kit lacks that program. Compiling
-    /// may have to wait for another job.
-    pub(super) may_build: bool,
-    /// The hangs that the host may have caused. Such hangs shorten the time limits of later checks
-    /// like confirmed hangs, but are forgotten when the checks are repeated.
-    pub(super) suspected: Cell<Hangs>,
 }
 
 /// The result of looking for the test of a check.
@@ -95,70 +92,21 @@ enum Runnable<'a> {
 impl Testing<'_> {
     /// Runs the public check `id` once, and returns its result.
     ///
-    /// `hangs` records the confirmed hangs of the submission so far, and is updated if this check
-    /// times out. After a hang, the time limits are reduced according to the time that the
-    /// reference solution needs for the same test. If that time is unknown, the full limits apply.
-    ///
     /// # Errors
     ///
     /// Fails if the sandbox cannot run the process.
-    pub(super) fn run(&self, id: &CheckId, hangs: &mut Hangs) -> Result<CheckRun, RunError> {
+    pub(super) fn run(&self, id: &CheckId) -> Result<CheckRun, RunError> {
         // Some verdicts are known without a run, such as that of a test that does not compile.
         let (test, program) = match self.find(id) {
             Lookup::Runnable(test, program) => (test, program),
             Lookup::Settled(check_run) => return Ok(*check_run),
         };
 
-        // `hangs` has the confirmed hangs. `self.suspected` has the hangs that the host may have
-        // caused. After either kind, the limits are computed from the time that the reference needs
-        // for this test.
-        let full_limits = self.full_timeouts();
-        let assumed_hangs = hangs.union(self.suspected.get());
-        let mut reference_time = None;
-        if assumed_hangs.any() {
-            reference_time = self.reference_cost(test, full_limits)?;
-        }
-        let limits = match reference_time {
-            Some(time) => assumed_hangs.timeouts(full_limits, time),
-            None => full_limits,
-        };
-
-        let (execution, mut check_run) = self.run_once(test, program, limits)?;
-
-        // Only an endless loop (`Busy`) or an endless wait (`Idle`) shortens later limits. A
-        // deadlock does not, because it is found without waiting.
-        let Some(hang @ (Hang::Busy | Hang::Idle)) = execution.hang else {
-            return Ok(check_run);
-        };
-        // If a suspected hang has shortened the limits, this timeout is in doubt too.
-        if assumed_hangs != *hangs {
-            check_run.doubt.get_or_insert(RepetitionCause::Unknown);
-        }
-
-        // The reference's time is needed to tell an endless loop from a test that is just slow.
-        if reference_time.is_none() {
-            reference_time = self.reference_cost(test, full_limits)?;
-        }
-        let Some(reference_time) = reference_time else {
-            return Ok(check_run);
-        };
-
-        // Record the hang, to shorten the limits of later checks. Without a doubt, the hang is
-        // confirmed. If the host may have caused it for an unknown reason, it is only suspected. If
-        // a specific trouble of the host was observed, the hang is not recorded.
-        match check_run.doubt {
-            None => hangs.record(hang, full_limits, reference_time),
-            Some(RepetitionCause::Unknown) => {
-                let mut suspected = self.suspected.get();
-                suspected.record(hang, full_limits, reference_time);
-                self.suspected.set(suspected);
-            }
-            Some(_) => {}
-        }
+        let (_, check_run) = self.run_once(test, program)?;
         Ok(check_run)
     }
 
-    /// Runs the public check `id` with the full time limits. Returns the result, and the text that
+    /// Runs the public check `id`. Returns the result, and the text that
     /// the check printed.
     pub(crate) fn run_with_output(&self, id: &CheckId) -> Result<(CheckRun, String), RunError> {
         let (test, program) = match self.find(id) {
@@ -166,7 +114,7 @@ impl Testing<'_> {
             Lookup::Settled(check_run) => return Ok((*check_run, String::new())),
         };
 
-        let (execution, check_run) = self.run_once(test, program, self.full_timeouts())?;
+        let (execution, check_run) = self.run_once(test, program)?;
         let output = match program {
             Runnable::Libtest(_) => execution.printed(),
             Runnable::Case(..) => case::printed(&execution.outcome),
@@ -174,22 +122,25 @@ impl Testing<'_> {
         Ok((check_run, output))
     }
 
-    /// Runs a test or a case once with these time `limits`. Returns the finished process and the
+    /// Runs a test or a case once. Returns the finished process and the
     /// result of the check.
     fn run_once(
         &self,
         test: &Test,
         runnable: Runnable<'_>,
-        limits: Timeouts,
     ) -> Result<(Execution, CheckRun), RunError> {
         let (execution, record) = match runnable {
             Runnable::Libtest(program) => {
-                let execution = self.execute(test, program, limits)?;
+                let execution = self.execute(test, program)?;
+                if let Some(check_run) = self.blame_unavailable_program(test, &execution)? {
+                    return Ok((execution, check_run));
+                }
+
                 let mut record = self.record_test(test, program, &execution);
                 self.explain_refused_cargo(test, &mut record)?;
                 (execution, record)
             }
-            Runnable::Case(case, program) => self.run_case(test, case, program, limits)?,
+            Runnable::Case(case, program) => self.run_case(test, case, program)?,
         };
 
         let check_run = self.classify(record, &execution);
@@ -202,14 +153,10 @@ impl Testing<'_> {
     pub(super) fn readable_copies(&self, id: &CheckId) -> Result<Vec<PathBuf>, RunError> {
         match self.find(id) {
             Lookup::Runnable(test, Runnable::Libtest(program)) => {
-                Ok(vec![self.folder("run", test)?, program.root.clone()])
+                Ok(vec![self.folder(test)?, program.root.clone()])
             }
             Lookup::Runnable(_, Runnable::Case(..)) | Lookup::Settled(_) => Ok(Vec::new()),
         }
-    }
-
-    fn full_timeouts(&self) -> Timeouts {
-        timeouts(&self.context.package.exercise.limits.limits())
     }
 
     /// Looks up the test of the public check `id`, and the program that runs the test. Returns the
@@ -332,41 +279,11 @@ impl Testing<'_> {
         workdir::make_relative(&units::clean(message, &alias), &self.context.env.scratch)
     }
 
-    /// Runs `test` on the reference, and returns the CPU time and the wall-clock time that it
-    /// takes. Returns `None` if the reference's test cannot be run or does not pass.
-    fn reference_cost(&self, test: &Test, limits: Timeouts) -> Result<Option<Cost>, RunError> {
-        if self.options.is_reference {
-            return Ok(None);
-        }
-        if let Some(case) = self.context.package.suite.cases.get(&test.id) {
-            return self.reference_cost_of_case(&test.id, case, limits);
-        }
-        // The cost would lack the work of child processes.
-        if self.context.package.exercise.starts_programs() {
-            return Ok(None);
-        }
-        let Some(index) = test.program else {
-            return Ok(None);
-        };
-        let Some(program) = prebuilt::test_program(self.context, index, self.may_build)? else {
-            return Ok(None);
-        };
-
-        let folder = self.folder("reference", test)?;
-        let execution = self.start(self.job(test, &program, &folder), limits)?;
-        Ok(execution.cost())
-    }
-
-    /// Runs one `test` of the submission's compiled test `program` in the sandbox, with these time
-    /// `limits`. Returns the finished process.
-    fn execute(
-        &self,
-        test: &Test,
-        program: &TestProgram,
-        limits: Timeouts,
-    ) -> Result<Execution, RunError> {
+    /// Runs one `test` of the submission's compiled test `program` in the sandbox.
+    /// Returns the finished process.
+    fn execute(&self, test: &Test, program: &TestProgram) -> Result<Execution, RunError> {
         let crates = &self.tests.crates;
-        let folder = self.folder("run", test)?;
+        let folder = self.folder(test)?;
 
         // A unit test may be in another module than in the reference.
         let placed = Test {
@@ -388,25 +305,20 @@ impl Testing<'_> {
         job.env
             .push(("INSTA_WORKSPACE_ROOT".into(), program.root.clone().into()));
         job.env.extend_from_slice(&self.options.env);
-        self.start(job, limits)
+        self.start(job)
     }
 
     /// Returns the folder that `test` runs in: a writable copy of the Cargo package, as under
     /// cargo.
-    ///
-    /// Tests with the same folder `name` share a copy. Secret tests have a separate copy, so that
-    /// they cannot leave files for a public test.
-    fn folder(&self, name: &str, test: &Test) -> Result<PathBuf, RunError> {
-        let suffix = if test.is_secret { "-secret" } else { "" };
+    fn folder(&self, test: &Test) -> Result<PathBuf, RunError> {
         let suite = &self.context.package.suite;
         let given = suite
             .files_for(test.is_secret)
             .filter(|(path, _)| !suite.is_secret_source(path));
         let files = || test_files(&self.tests.admitted, given);
 
-        let name = format!("{name}{suffix}");
-        let is_new = !self.workdir.path().join(&name).exists();
-        let folder = self.workdir.scratch_with(&name, files)?;
+        let is_new = !self.workdir.path().join(RUN_FOLDER).exists();
+        let folder = self.workdir.scratch_with(RUN_FOLDER, files)?;
 
         // Cargo puts the programs below the package, or below the workspace around the package.
         if is_new && self.context.package.exercise.starts_programs() {
@@ -472,21 +384,21 @@ impl Testing<'_> {
         env
     }
 
-    /// Runs the `job` of a libtest program with these time `limits`. The harness in the program
+    /// Runs the `job` of a libtest program. The harness in the program
     /// gets a random token, which it must send back with the test's result.
-    fn start(&self, mut job: Job, limits: Timeouts) -> Result<Execution, RunError> {
+    fn start(&self, mut job: Job) -> Result<Execution, RunError> {
         // The keys of a `RandomState` are random, so the submission cannot guess the token.
         let token = RandomState::new().hash_one(&job.args);
         job.channel = Some(harness::request(token));
-        self.supervise(job, limits, token)
+        self.supervise(job, token)
     }
 
-    /// Runs the `job` of a test or a case under a watchdog that applies the time `limits` and the
+    /// Runs the `job` of a test or a case under a watchdog that applies the time limits and the
     /// disk limit, and detects deadlocks. Returns the finished process.
     ///
     /// `token` is the number that the harness must send back with a test's result, to prove that
     /// the result is authentic. It is unused for a case, whose job has no channel to a harness.
-    fn supervise(&self, mut job: Job, limits: Timeouts, token: u64) -> Result<Execution, RunError> {
+    fn supervise(&self, mut job: Job, token: u64) -> Result<Execution, RunError> {
         // The watchdog shares with this function the hang that it detects, and the meter that
         // measures the size of the job's files.
         let detected_hang = Arc::new(OnceLock::new());
@@ -495,12 +407,8 @@ impl Testing<'_> {
             bytes: job.limits.disk,
         })));
 
-        // `limits` may have been reduced after an earlier hang. Deadlock detection needs the
-        // unreduced limits: a process whose timer expires within those limits is not deadlocked.
-        let full_limits = timeouts(&job.limits);
         job.watchdog = Some(watchdog(
-            limits,
-            full_limits,
+            timeouts(&job.limits),
             Arc::clone(&detected_hang),
             Arc::clone(&meter),
         ));
@@ -526,13 +434,6 @@ impl Testing<'_> {
             }
             Err(excess) => Execution::out_of_disk(outcome, excess),
         };
-
-        // As under cargo, a test finds the files that earlier tests wrote. If those files are large,
-        // the next test gets a fresh folder instead, so that they cannot fill the disk.
-        // A case, which has no channel, shares no folder, and its files are yet to be compared.
-        if job.channel.is_some() && meter.has_left_much() {
-            self.workdir.discard(&job.dir)?;
-        }
         Ok(execution)
     }
 }
@@ -540,19 +441,13 @@ impl Testing<'_> {
 /// Returns a watchdog that ends a process if it deadlocks, exceeds the time `limits`, or reaches
 /// the disk limit of `meter`.
 ///
-/// A deadlock or a timeout is stored in `detected`, and `meter` remembers a full disk. `full` are
-/// the exercise's time limits before any reduction.
-fn watchdog(
-    limits: Timeouts,
-    full: Timeouts,
-    detected: Arc<OnceLock<Hang>>,
-    meter: Arc<Mutex<Meter>>,
-) -> Watchdog {
+/// A deadlock or a timeout is stored in `detected`, and `meter` remembers a full disk.
+fn watchdog(limits: Timeouts, detected: Arc<OnceLock<Hang>>, meter: Arc<Mutex<Meter>>) -> Watchdog {
     let spawned = Instant::now();
     // The process ID is known only at the first poll.
     let mut wait = None;
     Watchdog::new(POLL_INTERVAL, move |pid| {
-        let wait = wait.get_or_insert_with(|| Monitor::new(pid, spawned).wait(limits, full));
+        let wait = wait.get_or_insert_with(|| Monitor::new(pid, spawned).wait(limits, limits));
         match wait.poll() {
             Some(hang) => detected.set(hang).is_ok(),
             None => meter

@@ -137,19 +137,15 @@ fn passes_without(
     tests: &[CheckId],
     absent: &[&String],
 ) -> Result<bool, RunError> {
-    // `removed` saves the contents of the deleted files. `prepared` has the folders from which they
-    // were deleted. A test can read two folders (`readable_copies`): the folder that it runs in,
-    // and the folder that it was compiled in.
+    // `removed` saves the contents of the deleted files. A test can read two folders
+    // (`readable_copies`): the folder that it runs in, and the folder that it was compiled in.
     let mut removed = BTreeMap::new();
-    let mut prepared = BTreeSet::new();
     let records = job.settle_public(tests, |testing, id| {
         for folder in testing.readable_copies(id)? {
-            // Remove the files only once from each folder, so that a file which an earlier test has
-            // written again stays.
-            if prepared.insert(folder.clone()) {
-                remove(&folder, absent, &mut removed).map_err(RunError::Observe)?;
-            }
+            remove(&folder, absent, &mut removed).map_err(RunError::Observe)?;
         }
+        removed.retain(|(folder, _), _| folder.exists());
+
         // A failure is expected, so mark the result as settled, which keeps the test from being
         // repeated.
         let (check_run, _) = testing.run_with_output(id)?;

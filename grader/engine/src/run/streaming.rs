@@ -8,7 +8,6 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use futures_util::future::try_join_all;
-use judge::Hangs;
 use tokio::sync::mpsc;
 
 use super::job::{CheckJob, check_job};
@@ -98,10 +97,8 @@ impl Pending {
         job: &CheckJob<'_>,
         results: &mpsc::UnboundedSender<Vec<CheckRecord>>,
     ) -> Result<(), RunError> {
-        let mut hangs = Hangs::default();
         while let Some(id) = self.ids.get(self.next.fetch_add(1, Ordering::Relaxed)) {
-            let (records, hangs_after) = job.public(slice::from_ref(id), hangs)?;
-            hangs = hangs_after;
+            let records = job.public(slice::from_ref(id))?;
             // A cancelled run has no receiver.
             let _ = results.send(records);
         }

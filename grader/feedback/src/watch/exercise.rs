@@ -4,6 +4,8 @@ use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::time::Instant;
 
+use tokio::sync::Notify;
+
 use moulinette_compile::incremental::Incremental;
 use moulinette_course::catalog::Package;
 use moulinette_engine::grade::{Build, BuildMode, BuildStage, Grader};
@@ -16,6 +18,9 @@ use moulinette_model::verdict::Verdict;
 use moulinette_report::watch::{Change, Update};
 use moulinette_submission::load::{LoadOutcome, Sources};
 use moulinette_submission::policy::Admitted;
+
+/// A run stops after this many timeouts, since an endless loop uses the whole limit of each check.
+const MAX_TIMEOUTS: usize = 3;
 
 /// An exercise that is being watched.
 pub(super) struct Watched<'a> {
@@ -121,9 +126,18 @@ impl<'a> Watched<'a> {
 
         // Run the public and hidden checks, then the lints, then the budgets. These calls add their
         // results to `self.current`.
-        self.run_functional(&build, started).await?;
-        self.run_lints(&build, admitted.clone()).await?;
-        self.run_budgets(&build, admitted).await?;
+        let too_slow = Notify::new();
+        tokio::select! {
+            biased;
+            finished = self.run_functional(&build, started, &too_slow) => finished?,
+            () = too_slow.notified() => {}
+        }
+        if self.has_too_many_timeouts() {
+            self.skip_remaining_checks();
+        } else {
+            self.run_lints(&build, admitted.clone()).await?;
+            self.run_budgets(&build, admitted).await?;
+        }
 
         let mut checks = self.current.take();
 
@@ -143,6 +157,33 @@ impl<'a> Watched<'a> {
             checks,
             findings: build.programs.findings,
         })
+    }
+
+    fn has_too_many_timeouts(&self) -> bool {
+        let current = self.current.borrow();
+        let timeouts = current.iter().filter(|it| it.verdict == Verdict::TimedOut);
+        timeouts.count() >= MAX_TIMEOUTS
+    }
+
+    /// Makes each check without a result inconclusive, so that the mark is shown as a range.
+    fn skip_remaining_checks(&self) {
+        let detail = "not run, because `watch` stops after several timeouts";
+        let mut skipped = Vec::new();
+        for check in &self.package.checks {
+            let has_result = self.current.borrow().iter().any(|it| it.id == check.id);
+            if !has_result {
+                skipped.push(run::checks::record(
+                    check.id.clone(),
+                    Verdict::Inconclusive,
+                    detail,
+                ));
+            }
+        }
+
+        if !skipped.is_empty() {
+            (self.show)(Update::StoppedEarly(skipped.len()));
+        }
+        self.current.borrow_mut().extend(skipped);
     }
 
     /// Runs the lints, and adds their results to the current run.
@@ -190,8 +231,14 @@ impl<'a> Watched<'a> {
     /// watch mode began.
     ///
     /// The stored counterexamples are the scripts on which hidden checks failed in earlier runs.
-    /// Results are added to `self.current` as they arrive.
-    async fn run_functional(&self, build: &Build, started: Instant) -> Result<(), RunError> {
+    /// Results are added to `self.current` as they arrive. `too_slow` is notified once too many
+    /// checks have timed out.
+    async fn run_functional(
+        &self,
+        build: &Build,
+        started: Instant,
+        too_slow: &Notify,
+    ) -> Result<(), RunError> {
         let Build { context, programs } = build;
         let options = &self.grader.options;
 
@@ -201,7 +248,12 @@ impl<'a> Watched<'a> {
             context,
             programs,
             options,
-            report: &|record| self.record(record),
+            report: &|record| {
+                self.record(record);
+                if self.has_too_many_timeouts() {
+                    too_slow.notify_one();
+                }
+            },
         };
 
         // The public checks and the counterexamples are fast, so they give the first feedback.
@@ -232,12 +284,13 @@ impl<'a> Watched<'a> {
     }
 
     /// Returns the script of each counterexample that an earlier run has found, with the ID of its
-    /// check.
+    /// check. Scripts that timed out are left out, because they would delay the first results.
     fn stored_scripts(&self) -> Vec<(CheckId, StoredScript)> {
         let mut scripts = Vec::new();
         for record in self.history.borrow().values() {
             if let Some(counterexample) = &record.counterexample
                 && let Some(script) = &counterexample.script
+                && record.verdict != Verdict::TimedOut
             {
                 scripts.push((record.id.clone(), script.clone()));
             }

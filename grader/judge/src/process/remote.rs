@@ -47,6 +47,8 @@ pub struct Remote<L: Protocol> {
     starts: u32,
     /// The number of terminations that did not recur when their script was repeated.
     tolerated: u32,
+    /// The number of scripts that have used all their repetitions after stalls.
+    stalled_scripts: u32,
     /// The terminations that did not recur and have no known cause. They are kept until the grader
     /// is told of them.
     unreproduced: Vec<Termination>,
@@ -93,6 +95,7 @@ impl<L: Protocol> Remote<L> {
             next_script: 0,
             starts: 0,
             tolerated: 0,
+            stalled_scripts: 0,
             unreproduced: Vec::new(),
             batch_limit: FIRST_BATCH,
             terminated: false,
@@ -104,9 +107,13 @@ impl<L: Protocol> Remote<L> {
         }
     }
 
-    /// Gives the following scripts their full time limits, whatever has hung so far.
-    pub(crate) fn restore_limits(&mut self) {
-        self.hangs = Hangs::default();
+    /// Ends the runner, and forgets all earlier scripts. The next check then meets no statics,
+    /// threads, leaked memory or files of another check.
+    pub(crate) fn reset(&mut self) {
+        *self = Self {
+            output: self.output.as_ref().map(|_| Vec::new()),
+            ..Self::new(self.launcher.clone(), self.timeouts, self.reference.take())
+        };
     }
 
     /// Keeps the runners' standard error for [`Subject::take_output`].
@@ -198,7 +205,7 @@ impl<L: Protocol> Remote<L> {
     fn run_batch(&mut self, batch: &[Vec<L::Step>]) -> Vec<Transcript<L::Response>> {
         // Ask for a reply after every step from the start in three cases:
         //
-        // - The submission has hung in this check, so the time limits are reduced and apply to
+        // - A script that hangs is being shrunk, so the time limits are reduced and apply to
         //   single steps.
         // - A failure is likely: an earlier script ran out of memory, or the batch is a single
         //   script and the previous script ended its process (`self.terminated`).
@@ -310,6 +317,10 @@ impl<L: Protocol> Subject<L> for Remote<L> {
     fn begin_burst(&mut self) {
         self.begin();
         self.is_in_burst = true;
+    }
+
+    fn restore_limits(&mut self) {
+        self.hangs = Hangs::default();
     }
 
     fn is_slow(&self) -> bool {

@@ -15,8 +15,8 @@ impl<L: Protocol> PropertyRunner<'_, L> {
     ///
     /// The script is first shrunk, that is, shortened while it still fails. Shrinking needs
     /// `origin`, which provides sample scripts and the steps that every script must keep. Shrinking
-    /// is skipped if `origin` is `None`, if `self.shrinks` is off, or if the fault is reported
-    /// without a script.
+    /// is skipped if `origin` is `None`, if `self.shrinks` is off, or if the fault is a `todo!()`
+    /// or is reported without a script.
     pub(super) fn conclude(
         &mut self,
         mut failure: Failure<L>,
@@ -27,6 +27,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         let mut is_shrunk = false;
         if self.shrinks
             && failure.fault.has_script()
+            && !failure.fault.is_todo()
             && let Some(origin) = origin
         {
             failure = self.shrink_failure(failure, origin, property);

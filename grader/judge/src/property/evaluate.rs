@@ -3,13 +3,16 @@
 use std::any::Any;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 
-use runner::Protocol;
 use runner::wire::Answer;
+use runner::{Protocol, real_time};
 
 use super::failure::{Failure, Fault};
 use super::{Case, Property, PropertyRunner, Violation};
 use crate::calls::AuthorError;
 use crate::subject::Transcript;
+
+const STALLED: &str = "a test case missed a deadline on the real clock in every repetition, \
+    because the host is busy or the code is very slow";
 
 /// The result of calling a property once.
 pub(super) struct Evaluation {
@@ -87,7 +90,13 @@ impl<L: Protocol> PropertyRunner<'_, L> {
 
         let evaluation = self.evaluate(script, &transcript, property);
         let fault = match evaluation.outcome {
-            Outcome::Holds => return None,
+            Outcome::Holds => {
+                // The subject has repeated the script already, and the stall may hide a bug.
+                if transcript.real_time == real_time::Outcome::Stalled && !transcript.gave_up {
+                    self.record_undecided(STALLED);
+                }
+                return None;
+            }
             Outcome::Violated(violation) => {
                 if let Some(reason) = violation.undecided_reason() {
                     self.record_undecided(reason);

@@ -53,6 +53,19 @@ impl Fault {
         }
     }
 
+    /// Returns whether a step has used up a time limit.
+    pub(super) fn is_timeout(&self) -> bool {
+        matches!(
+            self.termination(),
+            Some(Termination::Hung(Hang::Busy | Hang::Idle))
+        )
+    }
+
+    /// Returns whether a step has reached `todo!()`. A shorter script would tell the student no more.
+    pub(super) fn is_todo(&self) -> bool {
+        matches!(self, Self::Panicked { message, .. } if message.starts_with("not yet implemented"))
+    }
+
     /// Returns whether two faults are of the same kind. A different kind suggests a different bug.
     pub(super) fn is_same_kind(&self, other: &Self) -> bool {
         match (self, other) {

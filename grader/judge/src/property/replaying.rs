@@ -65,6 +65,8 @@ impl<L: Protocol> PropertyRunner<'_, L> {
     /// Counts the start of a new part of the check, that is, of one search such as a call of
     /// `forall`. Returns whether the part is to search, to replay a stored script or to be skipped.
     pub(super) fn begin_part(&mut self) -> Part<L::Step> {
+        self.subject.restore_limits();
+
         let part = self.parts;
         self.parts += 1;
 

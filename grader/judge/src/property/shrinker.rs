@@ -15,7 +15,6 @@ use serde_json::Value;
 
 use super::failure::Failure;
 use crate::subject::Termination;
-use crate::timeouts::Hang;
 pub(super) use calls::shrink_calls;
 use domain::ArgumentDomain;
 
@@ -90,6 +89,12 @@ pub(super) fn shrink<L: Protocol>(
     shrinker.try_failing_step_alone();
     shrinker.remove_chunks();
 
+    // A timeout is shrunk under shorter limits. With smaller arguments, a call may exceed only those
+    // limits, and would then pass in a replay.
+    if shrinker.best.fault.is_timeout() {
+        return shrinker.best;
+    }
+
     // Learn from sample scripts which values the arguments may take. Sampling takes time, so it is
     // skipped if no runs are left, or if the script has no steps besides the fixed suffix.
     if shrinker.runs_left > 0 && shrinker.body_len() > 0 {
@@ -162,7 +167,7 @@ impl<L: Protocol> Shrinker<'_, L> {
         }
 
         // Each reproduction of a timeout costs a whole time limit, so stop after the first.
-        if let Some(Termination::Hung(Hang::Busy | Hang::Idle)) = failure.transcript.termination {
+        if failure.fault.is_timeout() {
             self.runs_left = 0;
         }
         self.best = failure;

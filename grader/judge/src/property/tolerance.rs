@@ -141,6 +141,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
     fn probe(&mut self, script: &[L::Step]) -> Option<Fault> {
         self.record_steps(script, StepUse::Fixed);
         self.runs += 1;
+        self.subject.restore_limits();
         let transcript = self.subject.run(script);
         find_unfinished_step(&transcript, script.len())
     }

@@ -10,7 +10,7 @@ use crate::process::launcher::Launcher;
 use crate::reason::Reason;
 use crate::sanitize::sanitize;
 use crate::subject::Termination;
-use crate::timeouts::{Cost, Hang, Hangs, Timeouts};
+use crate::timeouts::{Hang, Timeouts};
 use crate::wire::Status;
 
 /// The measurements of one batch, which is a number of iterations of a workload that are timed
@@ -51,13 +51,6 @@ impl Batch {
 pub(crate) struct BenchProcess {
     launcher: Launcher,
     timeouts: Timeouts,
-    /// The hangs confirmed by the public checks, which reduce the timeouts.
-    pub hangs: Hangs,
-    /// The time that the baseline took for its slowest request. If the submission has hung before,
-    /// its time limits are reduced according to this time.
-    pub reference: Cost,
-    /// The highest CPU time and waiting time of any request for the current workload.
-    pub peak: Cost,
     /// Iterations since the workload was set up.
     pub age: u64,
     /// Whether each iteration of the workload takes a new input.
@@ -72,9 +65,6 @@ impl BenchProcess {
         Self {
             launcher: launcher.clone(),
             timeouts,
-            hangs: Hangs::default(),
-            reference: Cost::default(),
-            peak: Cost::default(),
             age: 0,
             takes_inputs: false,
             process: None,
@@ -113,7 +103,6 @@ impl BenchProcess {
     /// threads would depend on how long it was measured.
     pub(crate) fn prepare(&mut self, workload: &str, size: u64) -> Result<(), BenchError> {
         self.stop();
-        self.peak = Cost::default();
         self.prepare_in_same_process(workload, size)
     }
 
@@ -208,9 +197,6 @@ impl BenchProcess {
     /// Sends `request` to the process that runs the workloads, which is started if necessary, and
     /// returns the outcome of the request. Fails if the workload panics or does not compile. Also
     /// fails, and kills the process, if there is no valid reply.
-    ///
-    /// Also updates `self.peak`, the highest CPU time and waiting time of any request for this
-    /// workload.
     fn request(&mut self, request: &WorkRequest) -> Result<WorkOutcome, BenchError> {
         let mut process = match self.process.take() {
             Some(process) => process,
@@ -221,18 +207,12 @@ impl BenchProcess {
         // A failed handshake is handled below, like a failure to receive the reply.
         let handshake = process.handshake();
         let cpu_before = process.cpu();
-        let waited_before = process.waited();
-
-        // `hangs` records whether the submission has hung before. If so, the time limits are
-        // lowered to a multiple of the time that the reference needs for this workload.
-        let reference_cost = self.reference;
-        let limits = self.hangs.timeouts(self.timeouts, reference_cost);
 
         // A valid reply repeats the nonce, a random number that the judge gave to this process. If
         // no reply arrives, `diagnose` tells how the process ended, and fails only if the host is
         // at fault.
         process.send(request);
-        let received = handshake.and_then(|()| process.receive::<WorkReply>(limits));
+        let received = handshake.and_then(|()| process.receive::<WorkReply>(self.timeouts));
         let answer = match received {
             Ok(reply) if reply.nonce == process.nonce() => Ok(reply.outcome),
             Ok(_) => Err(Termination::InvalidReply),
@@ -240,9 +220,6 @@ impl BenchProcess {
         };
 
         let cpu = process.cpu().saturating_sub(cpu_before);
-        let waited = process.waited().saturating_sub(waited_before);
-        self.peak.cpu = self.peak.cpu.max(cpu);
-        self.peak.wall = self.peak.wall.max(waited);
 
         match answer {
             Ok(outcome) => {

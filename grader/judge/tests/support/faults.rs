@@ -59,6 +59,8 @@ pub enum Fault {
     Stall,
     /// Sleeps as a driver does before a deadline.
     Pause,
+    /// Sets a static, and panics if the static is set already.
+    SetStatic,
 }
 
 struct Bomb;
@@ -102,6 +104,10 @@ pub fn inject(how: Fault) {
         }
         Fault::Stall => runner::real_time::report_stall(),
         Fault::Pause => runner::real_time::sleep(Duration::from_millis(1)),
+        Fault::SetStatic => {
+            static CELL: std::sync::OnceLock<()> = std::sync::OnceLock::new();
+            CELL.set(()).expect("the process is new");
+        }
         Fault::Recurse => drop(black_box(fall(0))),
         Fault::Hoard => {
             let mut hoard: Vec<Vec<u8>> = Vec::new();

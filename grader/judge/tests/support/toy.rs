@@ -246,6 +246,13 @@ const CHECKS: &[Check<Script>] = &[
         },
     },
     Check {
+        name: "sets_a_static",
+        run: |property| {
+            let script = [steps::spoil(Fault::SetStatic)];
+            property.every(shrink::never([script]), matches_reference)
+        },
+    },
+    Check {
         name: "dawdles_briefly",
         run: |property| {
             let script = vec![steps::spoil(Fault::Dawdle); 2];

@@ -28,6 +28,8 @@ pub enum Update<'a> {
         /// The time since the grading started.
         elapsed: Duration,
     },
+    /// Several checks have timed out, so this number of checks is not run.
+    StoppedEarly(usize),
     /// The grading of this exercise is complete. The scorecard also has the exercises that were
     /// graded earlier.
     Finished(&'a ExerciseId, &'a Scorecard),

@@ -114,28 +114,24 @@ fn adoption_leaves_four_times_the_space_that_the_solution_needs() {
 }
 
 #[test]
-fn a_compiler_limit_is_reached_only_once() {
+fn a_compiler_limit_costs_only_the_test_program_that_reaches_it() {
     let generic = "pub fn size<T>() -> usize { size_of::<T>() }";
-    let test = |name| format!("#[test] fn {name}() {{ assert_eq!(lists::size::<u8>(), 1); }}");
+    let test = "#[test] fn first() { assert_eq!(lists::size::<u8>(), 1); }";
     let course = course(
         "limits.compile_cpu_ms = 3000",
         &[
             ("src/lib.rs", generic),
-            ("tests/a.rs", &test("first")),
-            ("tests/b.rs", &test("second")),
+            ("tests/a.rs", test),
+            ("tests/b.rs", "#[test] fn second() {}"),
         ],
     );
 
-    // The constant depends on `T`, so each test program would compute it.
+    // The constant depends on `T`, so a test program that calls the function computes it.
     let slow = "#![allow(long_running_const_eval)]
         pub fn size<T>() -> usize {
             const { let mut n = size_of::<T>(); while n < 50_000_000 { n += 1; } n }
         }";
     let graded = course.submit(&[("src/lib.rs", slow)]);
 
-    graded.assert_verdicts("first=not_compiled second=not_compiled");
-    let is_skipped = graded
-        .detail("second")
-        .contains("on an earlier test program");
-    assert!(is_skipped, "{:#}", graded.0["exercises"][0]);
+    graded.assert_verdicts("first=not_compiled second=passed");
 }

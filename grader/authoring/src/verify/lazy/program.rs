@@ -107,9 +107,6 @@ impl Program {
         let options = RunOptions {
             env: metamutant::select(versions),
             trace: Some(trace.clone()),
-            // Do not measure the reference's time after a hang, since no later check needs that
-            // time.
-            is_reference: true,
             ..options.clone()
         };
         let scope = Scope::Only(vec![check.clone()]);

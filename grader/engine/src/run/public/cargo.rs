@@ -36,7 +36,7 @@ impl Testing<'_> {
             return Ok(());
         }
 
-        let refused = cargo_stand_in::take_refused_command(&self.folder("run", test)?);
+        let refused = cargo_stand_in::take_refused_command(&self.folder(test)?);
         if let Some(command) = refused
             && record.verdict != Verdict::Passed
         {

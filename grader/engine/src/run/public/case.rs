@@ -6,17 +6,16 @@
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 
-use judge::{Cost, Timeouts};
 use sandbox::{Job, Outcome, Profile, Resource, Termination};
 
 use super::accept::Acceptor;
 use super::comparison::{self, PANIC_STATUS};
 use super::output::{Destination, Difference, Outputs, show_start};
-use super::{Execution, Lookup, Runnable, Testing, printed, written_files};
+use super::{Execution, Lookup, RUN_FOLDER, Runnable, Testing, printed, written_files};
 use crate::run::RunError;
 use crate::run::check_run::CheckRun;
 use moulinette_compile::rustc::test_files;
-use moulinette_compile::{child_limits, prebuilt, reference};
+use moulinette_compile::{child_limits, reference};
 use moulinette_course::MAX_FILE_BYTES;
 use moulinette_course::cases::{Answer, Case, Entry};
 use moulinette_course::suite::Test;
@@ -26,9 +25,6 @@ use moulinette_model::comparison::Mode;
 use moulinette_model::ids::CheckId;
 use moulinette_model::run_results::{CheckRecord, Transcript};
 use moulinette_model::verdict::Verdict;
-
-/// The name of a program's working directory.
-const RUN_FOLDER: &str = "run";
 
 /// A right output may be this many times as long as the expected output, for example because its
 /// numbers have more digits.
@@ -55,26 +51,22 @@ fn limit_output(job: &mut Job, case: &Case) {
 }
 
 impl Testing<'_> {
-    /// Looks up the submission's program that `case` runs. If the submission lacks that program,
-    /// the case is settled with the verdict `NotCompiled`.
+    /// Looks up the submission's program that `case` runs. If that program is missing or does not
+    /// compile, the case is settled with the verdict `NotCompiled`.
     pub(super) fn find_program<'a>(&'a self, test: &'a Test, case: &'a Case) -> Lookup<'a> {
-        match self.tests.crates.programs.get(&case.program) {
+        match self.tests.crates.compiled_program(&case.program) {
             Some(program) => Lookup::Runnable(test, Runnable::Case(case, program)),
-            None => {
-                let detail = format!("the submission has no program `{}`", case.program);
-                self.settled(test, Verdict::NotCompiled, &detail)
-            }
+            None => Lookup::Settled(Box::new(self.fail_for_program(test, &case.program))),
         }
     }
 
-    /// Runs the executable `program` on `case` with these time `limits`. Returns the finished
+    /// Runs the executable `program` on `case`. Returns the finished
     /// process, and the result of the check `test`.
     pub(super) fn run_case(
         &self,
         test: &Test,
         case: &Case,
         program: &Path,
-        limits: Timeouts,
     ) -> Result<(Execution, CheckRecord), RunError> {
         // The function is compiled even if this run gives it nothing to judge. A repetition of the
         // run must not compile, because it could wait for a job that is paused.
@@ -83,8 +75,8 @@ impl Testing<'_> {
             None => None,
         };
 
-        let workdir = self.context.workdir()?;
-        let execution = self.execute_case(&test.id, case, program, limits, &workdir)?;
+        let workdir = self.workdir;
+        let execution = self.execute_case(&test.id, case, program, workdir)?;
         let outcome = &execution.outcome;
 
         let mut record = execution.record(test.id.clone(), "the program");
@@ -99,7 +91,7 @@ impl Testing<'_> {
         if let Termination::Exited(status) = outcome.termination {
             let stderr = self.standard_error(outcome);
             let difference =
-                self.find_difference(case, acceptor.as_ref(), outcome, &stderr, &workdir)?;
+                self.find_difference(case, acceptor.as_ref(), outcome, &stderr, workdir)?;
             let failure =
                 comparison::find_failure(case, status, difference, &stderr, self.own_files);
 
@@ -130,15 +122,14 @@ impl Testing<'_> {
         Ok((execution, record))
     }
 
-    /// Runs the executable `program` on the arguments and input of `case`, with these time
-    /// `limits`, in a folder of `workdir` that no other check sees. Returns the finished process,
+    /// Runs the executable `program` on the arguments and input of `case`,
+    /// in a folder of `workdir` that no other check sees. Returns the finished process,
     /// whose output is not compared yet.
     fn execute_case(
         &self,
         id: &CheckId,
         case: &Case,
         program: &Path,
-        limits: Timeouts,
         workdir: &Workdir,
     ) -> Result<Execution, RunError> {
         let exercise = &self.context.package.exercise;
@@ -164,7 +155,7 @@ impl Testing<'_> {
 
         // The last argument of `supervise` is a token that the harness sends back to prove a test's
         // result. The program of a case has no harness, so any value will do.
-        self.supervise(job, limits, 0)
+        self.supervise(job, 0)
     }
 
     /// Creates the working directory of `case`, with a copy of the Cargo package without secret
@@ -277,28 +268,6 @@ impl Testing<'_> {
         self.without_temporary_names(&text)
     }
 
-    /// Runs the reference's program on `case`, and returns the CPU time and the wall-clock time
-    /// that it takes. Returns `None` if that program is not available, or does not exit by itself.
-    pub(super) fn reference_cost_of_case(
-        &self,
-        id: &CheckId,
-        case: &Case,
-        limits: Timeouts,
-    ) -> Result<Option<Cost>, RunError> {
-        let Some(program) = prebuilt::program(self.context, &case.program, self.may_build)? else {
-            return Ok(None);
-        };
-
-        let workdir = self.context.workdir()?;
-        let execution = self.execute_case(id, case, &program, limits, &workdir)?;
-        let outcome = execution.outcome;
-        let has_exited = matches!(outcome.termination, Termination::Exited(_));
-        Ok(has_exited.then_some(Cost {
-            cpu: outcome.cpu,
-            wall: outcome.wall,
-        }))
-    }
-
     /// Runs the case `id`, which lacks an expected result, on the reference. Returns the result of
     /// the run, and the program's status and output if they can serve as the expected result.
     pub(in crate::run) fn answer(
@@ -310,7 +279,7 @@ impl Testing<'_> {
             Lookup::Settled(check_run) => return Ok((*check_run, None)),
         };
 
-        let (execution, check_run) = self.run_once(test, runnable, self.full_timeouts())?;
+        let (execution, check_run) = self.run_once(test, runnable)?;
         let case = &self.context.package.suite.cases[id];
         Ok((check_run, to_answer(case, execution.outcome)))
     }

@@ -1,9 +1,7 @@
 //! Turns the finished process of a test into a verdict.
 
-use std::time::Duration;
-
+use judge::Hang;
 use judge::disk::OutOfDisk;
-use judge::{Cost, Hang};
 use nix::libc::SIGABRT;
 use sandbox::{Clock, Outcome, Resource, Termination};
 
@@ -95,19 +93,6 @@ impl Execution {
             hang: None,
             disk: DiskUse::Exceeded(excess),
         }
-    }
-
-    /// Returns the CPU time and the wall-clock time of the test, or `None` if the test did not
-    /// pass. The CPU time excludes process startup.
-    pub(super) fn cost(&self) -> Option<Cost> {
-        let reply = self.reply.as_ref()?;
-        if reply.result != TestResult::Passed {
-            return None;
-        }
-        Some(Cost {
-            cpu: Duration::from_micros(reply.cpu_us),
-            wall: self.outcome.wall,
-        })
     }
 
     /// Returns the result of the check `id` that this process ran. `subject` is the phrase by which
@@ -382,7 +367,7 @@ mod tests {
         let verdict_of = |message, stdout| {
             verdict(
                 passed,
-                &format!("TOKEN passed 0\nsrc/lib.rs:1\n{message}"),
+                &format!("TOKEN passed\nsrc/lib.rs:1\n{message}"),
                 stdout,
                 "",
             )
@@ -421,7 +406,7 @@ mod tests {
             ("src/lib.rs:1\nTimeout 5ms expired", Verdict::Passed),
         ] {
             let passed = Termination::Exited(status(TOKEN, true));
-            let reply = format!("TOKEN passed 0\n{panic}");
+            let reply = format!("TOKEN passed\n{panic}");
 
             assert_eq!(
                 verdict(passed, &reply, "test a - should panic ... ok", "").0,
@@ -454,7 +439,7 @@ mod tests {
     fn a_hang_after_the_reply_is_a_timeout() {
         let (late, _) = verdict(
             Termination::TimedOut(Clock::Wall),
-            "TOKEN passed 0\n\n",
+            "TOKEN passed\n\n",
             "",
             "",
         );

@@ -8,6 +8,7 @@ use moulinette_compile::programs::Programs;
 use moulinette_compile::rustc::TestProgram;
 use moulinette_compile::{harness, units};
 use moulinette_course::catalog::Package;
+use moulinette_course::listing::TargetKind;
 use moulinette_course::suite::{Suite, Test};
 use moulinette_model::run_results::{CheckRecord, SECRET_DETAIL};
 use moulinette_model::verdict::Verdict;
@@ -44,6 +45,12 @@ pub fn charge_uncompiled(package: &Package, programs: &Programs, checks: &mut [C
     // Find the first test program that did not compile at all, or only with some code disabled.
     // `chargeable_error` returns no error for code that may belong to a test with `#[ignore]`.
     for (&index, built) in &tests.programs {
+        // A program of the submission costs only the checks that need the program.
+        let listed = &suite.listing.programs[index];
+        if listed.kind == TargetKind::Bin && tests.crates.unavailable.contains_key(&listed.target) {
+            continue;
+        }
+
         let error = match built {
             Ok(program) => chargeable_error(suite, index, program),
             Err(error) => Some(error.to_string()),

@@ -2,15 +2,17 @@
 //!
 //! The driver notices the stall with [`runner::real_time`]. Properties never see a discarded run,
 //! and repetitions use none of the check's time, so a scorecard does not show the stall.
+//! If every run stalls, the check cannot pass: it fails or is inconclusive.
 
 use runner::{Protocol, real_time};
 
 use super::Remote;
 use crate::subject::{Subject, Transcript};
 
-/// The most repetitions of one script. The limit is low, because a submission that is slow, or that
-/// keeps the CPU busy, causes a stall in every run.
-const MAX_REPETITIONS: u32 = 3;
+/// The most repetitions of one script. A busy host must rarely spoil them all.
+const MAX_REPETITIONS: u32 = 10;
+/// The most scripts of one check that may use all their repetitions.
+const MAX_STALLED_SCRIPTS: u32 = 4;
 
 impl<L: Protocol> Remote<L> {
     /// Repeats `script` while the host stalls, and replaces `transcript` with the last run.
@@ -19,6 +21,11 @@ impl<L: Protocol> Remote<L> {
         script: &[L::Step],
         transcript: &mut Transcript<L::Response>,
     ) {
+        // A slow submission stalls in every script, and repeating them all would take long.
+        if self.stalled_scripts >= MAX_STALLED_SCRIPTS {
+            return;
+        }
+
         for _ in 0..MAX_REPETITIONS {
             let has_stalled = transcript.real_time == real_time::Outcome::Stalled;
 
@@ -35,6 +42,7 @@ impl<L: Protocol> Remote<L> {
                 None => return,
             }
         }
+        self.stalled_scripts += 1;
     }
 
     /// Runs `script` without counting the run towards the time limit of the check.

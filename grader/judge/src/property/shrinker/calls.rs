@@ -40,6 +40,11 @@ pub(in crate::property) fn shrink_calls<L: Protocol>(
 
     shrinker.truncate_after_fault();
     shrinker.remove_chunks();
+
+    // With smaller arguments, a slow call may exceed only the shorter limits of shrinking.
+    if shrinker.best.fault.is_timeout() {
+        return shrinker.best;
+    }
     let mut script = keep_calls_of(&shrinker.best.script, script, signatures);
 
     // Equal arguments, such as a key that is inserted and then removed, may fail only while they
