@@ -11,6 +11,7 @@ use toml::Table;
 use crate::combination::{Combination, Kind, Layout};
 use crate::course_tests::SECRET_FILE;
 use crate::package::{Package, Role, Work, write};
+use crate::properties::{self, Scorecards};
 use crate::sentinels::Found;
 use crate::verdicts::{self, Comparison, Verdicts};
 use crate::{Result, cargo};
@@ -49,9 +50,9 @@ struct Batch<'a> {
 /// The output of the program for a batch.
 struct Results {
     summary: String,
-    /// The scorecards of the right and the wrong work, and the published sentinels. `None` if nothing
-    /// was adopted.
-    course: Option<([Value; 2], Found)>,
+    /// The scorecards of the right and the wrong work, the published sentinels, and the scorecards
+    /// of the other work. `None` if nothing was adopted.
+    course: Option<([Value; 2], Found, Scorecards)>,
 }
 
 /// Returns the outcome of each combination. Keeps the files if any fails.
@@ -109,9 +110,13 @@ impl Batch<'_> {
 
         let mut course = None;
         if self.root.join("course").exists() {
-            self.make_tests_secret()?;
+            self.edit_settings()?;
             let cards = [self.grade(Work::Right)?, self.grade(Work::Wrong)?];
-            course = Some((cards, self.publish()?));
+            course = Some((
+                cards,
+                self.publish()?,
+                Scorecards::collect(|work| self.grade(work))?,
+            ));
         }
         Ok(Results { summary, course })
     }
@@ -145,22 +150,21 @@ impl Batch<'_> {
         self.call(&arguments, &[0, NOTHING_ADOPTED])
     }
 
-    fn make_tests_secret(&self) -> Result<()> {
+    /// Lowers the CPU limits, and makes the secret tests secret.
+    fn edit_settings(&self) -> Result<()> {
         for combination in self.combinations {
             let Some(id) = self.find_exercise(combination) else {
                 continue;
             };
-            if combination.kind != Kind::Secret {
-                continue;
-            }
 
             let path = self
                 .root
                 .join(format!("course/exercises/{id}/exercise.toml"));
             let mut settings: Table = fs::read_to_string(&path)?.parse()?;
-            let tests = settings.entry("tests").or_insert(Table::new().into());
-            let tests = tests.as_table_mut().ok_or("`tests` is not a table")?;
-            tests.insert("secret".to_owned(), vec![SECRET_FILE].into());
+            set(&mut settings, "limits", "cpu_ms", properties::CPU_MS.into())?;
+            if combination.kind == Kind::Secret {
+                set(&mut settings, "tests", "secret", vec![SECRET_FILE].into())?;
+            }
             fs::write(path, settings.to_string())?;
         }
         Ok(())
@@ -230,21 +234,23 @@ impl Batch<'_> {
         let summary = lines_about(combination, &results.summary);
         let adopted = self.find_exercise(combination).zip(results.course.as_ref());
 
-        let (id, (cards, found)) = match (adopted, combination.flaw) {
+        let (id, (cards, found, others)) = match (adopted, combination.flaw) {
             (Some(adopted), None) => adopted,
             (None, Some(flaw)) if summary.contains(flaw.reason()) => return Ok(Outcome::Refused),
             (None, _) => return Ok(self.fail(vec![format!("adoption refuses:\n{summary}")])),
             (Some(_), Some(_)) => return Ok(self.fail(vec!["adoption misses the flaw".into()])),
         };
 
-        let graded = cards.each_ref().map(|card| {
-            let mut exercises = card["exercises"].as_array().into_iter().flatten();
-            let exercise = exercises.find(|exercise| exercise["id"] == id.as_str());
-            exercise.unwrap_or(&Value::Null)
-        });
+        let graded = cards
+            .each_ref()
+            .map(|card| verdicts::find_exercise(card, &id));
         let expected = self.run_cargo(combination)?;
         let mut comparison = verdicts::compare(combination, &expected, graded, &summary);
         comparison.problems.extend(found.problems(combination));
+        let call = |arguments: &str, statuses: &[i32]| self.call(arguments, statuses);
+        comparison
+            .problems
+            .extend(others.find_violations(&call, &id)?);
 
         if comparison.problems.is_empty() {
             Ok(Outcome::Agrees(comparison))
@@ -268,6 +274,14 @@ impl Batch<'_> {
             folder: self.root.to_owned(),
         }
     }
+}
+
+/// Sets `key` in the table `name` of an exercise's `settings`.
+fn set(settings: &mut Table, name: &str, key: &str, value: toml::Value) -> Result<()> {
+    let table = settings.entry(name).or_insert(Table::new().into());
+    let table = table.as_table_mut().ok_or("a setting is not a table")?;
+    table.insert(key.to_owned(), value);
+    Ok(())
 }
 
 /// Returns the entries of a `summary` that name a combination. An entry is a line with the more

@@ -3,7 +3,7 @@
 //! The names of the tests differ, so the last part of a path identifies one. A name ends in `double`
 //! if its test calls that function.
 
-use crate::combination::{Config, Data, Feature, Flaw, Kind, Layout};
+use crate::combination::{Config, Data, Feature, Flaw, Kind, Layout, Targets};
 use crate::package::{Files, Package, add};
 use crate::sentinels;
 
@@ -24,6 +24,23 @@ fn run(function: &str, n: u32) -> u32 {
 }
 fn double(n: u32) -> u32 { run("double", n) }
 fn square(n: u32) -> u32 { run("square", n) }
+"#;
+
+/// Tests that a missing program could pass. Like trycmd, the first test skips such a program.
+const LENIENT_TESTS: &str = r#"
+#[test]
+fn optional_program() {
+    if let Some(path) = option_env!("CARGO_BIN_EXE_PROGRAM") {
+        let output = ::std::process::Command::new(path).arg("square").arg("3").output().unwrap();
+        assert_eq!(output.stdout, b"9\n");
+    }
+}
+#[test]
+fn failing_program() {
+    let path = option_env!("CARGO_BIN_EXE_PROGRAM").unwrap_or("absent");
+    let output = ::std::process::Command::new(path).output();
+    assert!(!output.is_ok_and(|output| output.status.success()));
+}
 "#;
 
 const RESULT_TESTS: &str = r#"
@@ -89,6 +106,9 @@ impl Package<'_> {
             _ => self.plain_tests() + &self.data_test("../") + &self.setting_tests(),
         };
         tests += &self.tests_of_kind();
+        if combination.targets != Targets::Lib && combination.layout != Layout::TestCrate {
+            tests += &LENIENT_TESTS.replace("PROGRAM", &self.program());
+        }
 
         if combination.kind == Kind::SharedModule {
             let (folder, _) = root.rsplit_once('/').unwrap_or_default();

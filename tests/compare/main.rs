@@ -4,6 +4,7 @@
 //! 2. `package` makes its starter, its solution, and a right and a wrong submission.
 //! 3. `batch` adopts, grades and hands out many of them at once, through the command line only.
 //! 4. `verdicts` compares the grades with those of `cargo`, and `sentinels` searches what students get.
+//! 5. `properties` tests that each verdict stands alone, and that deleting code earns nothing.
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -19,6 +20,7 @@ mod combination;
 mod course_tests;
 mod package;
 mod plan;
+mod properties;
 mod sentinels;
 mod sources;
 mod verdicts;

@@ -27,11 +27,19 @@ pub enum Role {
     Oracle(Work),
 }
 
-/// One of the two submissions.
+/// A submission. Only the right and the wrong work are compared with cargo.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Work {
     Right,
     Wrong,
+    /// `double` fails in a way that could harm the tests of `square`.
+    Disruptive,
+    /// `double` is `todo!()`.
+    StubFunction,
+    DeletedFunction,
+    /// The program does nothing. Without a program, both functions are `todo!()`.
+    StubFile,
+    DeletedFile,
 }
 
 impl Work {
@@ -41,6 +49,11 @@ impl Work {
         match self {
             Self::Right => "right",
             Self::Wrong => "wrong",
+            Self::Disruptive => "disruptive",
+            Self::StubFunction => "stub-function",
+            Self::DeletedFunction => "deleted-function",
+            Self::StubFile => "stub-file",
+            Self::DeletedFile => "deleted-file",
         }
     }
 }
@@ -149,7 +162,12 @@ impl<'a> Package<'a> {
     /// Returns the package's files, and the files of its workspace and its path crate.
     pub fn files(&self) -> Result<Files> {
         let mut own = self.sources();
-        if matches!(self.role, Role::Upload(_)) && self.change() == Change::OnlyOwnFiles {
+
+        // The starter would fill the gap in a partial upload.
+        let needs_whole_crate =
+            matches!(self.role, Role::Upload(Work::StubFile | Work::DeletedFile));
+        let is_partial = self.change() == Change::OnlyOwnFiles && !needs_whole_crate;
+        if matches!(self.role, Role::Upload(_)) && is_partial {
             // Without a starter, the student has written every source file.
             if self.combination.layout != Layout::NoStarter {
                 own.retain(|path, _| *path == self.logic_file());

@@ -15,6 +15,15 @@ fn main() {
 }
 "#;
 
+/// A right `square` starts with this code in the disruptive work. It needs a folder without the file
+/// of `double`, and a fifth of its CPU limit. The short rounds keep that share on a busy host.
+const SENSITIVE: &str = "assert!(::std::fs::read(\"litter\").is_err());
+    for _ in 0..1000 {
+        let start = ::std::time::Instant::now();
+        while start.elapsed().as_micros() < 100 {}
+    }
+    ";
+
 const OWN_TEST: &str = "#[test]\nfn own_test() {\n    panic!();\n}\n";
 
 impl Package<'_> {
@@ -85,10 +94,14 @@ impl Package<'_> {
             _ => root += &(dependencies + &logic),
         }
 
-        let program = self.import_library() + MAIN;
+        let main = match self.role {
+            Role::Upload(Work::StubFile) => "\nfn main() {}\n",
+            _ => MAIN,
+        };
+        let program = self.import_library() + main;
         match self.combination.targets {
             Targets::Lib => {}
-            Targets::Bin | Targets::SrcBin => root += MAIN,
+            Targets::Bin | Targets::SrcBin => root += main,
             Targets::LibAndBin => add(&mut files, "src/main.rs", program),
             Targets::LibAndSrcBin => add(&mut files, "src/bin/tool.rs", program),
         }
@@ -102,6 +115,14 @@ impl Package<'_> {
             add(&mut files, "src/bin/mine.rs", "fn main() {}\n");
         }
         add(&mut files, self.root_file(), root);
+
+        if self.role == Role::Upload(Work::DeletedFile) {
+            files.remove(match self.combination.targets {
+                Targets::LibAndBin => "src/main.rs",
+                Targets::LibAndSrcBin => "src/bin/tool.rs",
+                _ => self.root_file(),
+            });
+        }
         files
     }
 
@@ -131,7 +152,11 @@ impl Package<'_> {
     }
 
     fn is_unsolved(&self) -> bool {
-        self.role == Role::Starter && self.combination.flaw != Some(Flaw::SolvedStarter)
+        match self.role {
+            Role::Starter => self.combination.flaw != Some(Flaw::SolvedStarter),
+            Role::Upload(Work::StubFile) => self.combination.targets == Targets::Lib,
+            _ => false,
+        }
     }
 
     fn double(&self) -> String {
@@ -142,6 +167,9 @@ impl Package<'_> {
         let body = match self.combination.mistake {
             _ if self.role == Role::Solution => self.solution_of_double(),
             _ if self.is_unsolved() => "todo!()".to_owned(),
+            _ if self.role == Role::Upload(Work::StubFunction) => "todo!()".to_owned(),
+            _ if self.role == Role::Upload(Work::DeletedFunction) => return String::new(),
+            _ if self.role == Role::Upload(Work::Disruptive) => self.disruption().to_owned(),
             _ if !is_wrong => "n.checked_add(n).unwrap()".to_owned(),
             Mistake::Value => "n.wrapping_add(n) | 1".to_owned(),
             Mistake::Panic => "panic!(\"no idea\")".to_owned(),
@@ -149,6 +177,14 @@ impl Package<'_> {
             Mistake::Missing => return String::new(),
         };
         self.function("double", 6, &body)
+    }
+
+    fn disruption(&self) -> &'static str {
+        if self.combination.number.is_multiple_of(2) {
+            "loop { ::std::hint::black_box(n); }"
+        } else {
+            "::std::fs::write(\"litter\", \"\").unwrap();\n    n"
+        }
     }
 
     fn solution_of_double(&self) -> String {
@@ -173,6 +209,9 @@ impl Package<'_> {
         }
 
         let mut body = String::new();
+        if self.role == Role::Upload(Work::Disruptive) {
+            body += SENSITIVE;
+        }
         body += match self.combination.feature {
             Feature::None => "",
             Feature::Default => "assert!(cfg!(feature = \"extra\"));\n    ",

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::Value;
 
-use crate::combination::{Combination, Mistake, Targets};
+use crate::combination::{Change, Combination, Kind, Mistake};
 use crate::course_tests::{IMPOSSIBLE_TEST, PANIC_TEST};
 use crate::package::Work;
 
@@ -41,6 +41,13 @@ pub fn doctest_name(item: &str) -> String {
     format!("example_of_{}", test_name(item))
 }
 
+/// Returns the exercise `id` of a scorecard, or null.
+pub fn find_exercise<'a>(card: &'a Value, id: &str) -> &'a Value {
+    let mut exercises = card["exercises"].as_array().into_iter().flatten();
+    let exercise = exercises.find(|exercise| exercise["id"] == id);
+    exercise.unwrap_or(&Value::Null)
+}
+
 /// Returns the verdicts of one exercise of a scorecard.
 fn read_checks(exercise: &Value) -> Verdicts {
     let mut verdicts = Verdicts::new();
@@ -74,18 +81,12 @@ pub fn compare(
     for (index, work) in Work::BOTH.into_iter().enumerate() {
         let ours = read_checks(graded[index]);
         let mistake = (work == Work::Wrong).then_some(combination.mistake);
-        // A program calls both functions, so without one the student's own code does not compile.
-        let breaks_program =
-            mistake == Some(Mistake::Missing) && combination.targets != Targets::Lib;
 
         // Cargo has no verdicts for work that does not compile, so the right work gives the tests.
         let tests: BTreeSet<&String> = cargo[0].keys().chain(ours.keys()).collect();
 
         for test in tests {
-            let mut expected = cargo[index].get(test).map(String::as_str);
-            if breaks_program && cargo[0].contains_key(test) {
-                expected = expected.or(Some(NOT_COMPILED));
-            }
+            let expected = cargo[index].get(test).map(String::as_str);
             let actual = ours.get(test).map(String::as_str);
 
             if expected == actual && actual.is_some() {
@@ -134,13 +135,22 @@ fn excuse(
         return Some(TODO);
     }
 
-    let is_allowed = if test.ends_with("double") {
+    let is_allowed = if needs_double(combination, test) {
         actual == Some(NOT_COMPILED)
     } else {
         actual == Some(PASSED)
     };
     let lacks_function = mistake == Some(Mistake::Missing) && expected.is_none();
     (lacks_function && is_allowed).then_some(PARTIAL_CREDIT)
+}
+
+/// Returns whether `test` needs `double` to exist. A program does not compile without the function.
+fn needs_double(combination: &Combination, test: &str) -> bool {
+    let is_all_in_program = !combination.has_library()
+        && (combination.change != Change::Library || combination.kind == Kind::Unit);
+    let starts_program =
+        test.ends_with("program") || (combination.starts_program() && test.ends_with("square"));
+    test.ends_with("double") || starts_program || is_all_in_program
 }
 
 /// Returns a problem if cargo does not find the right work right, and the wrong work wrong.
