@@ -10,7 +10,7 @@ use crate::package::Work;
 use crate::verdicts::{PASSED, find_exercise};
 
 /// The CPU limit of each test, which is low to keep endless loops cheap.
-pub const CPU_MS: i64 = 500;
+pub const CPU_MS: i64 = 1000;
 
 /// Each stub, and the same work without the stub.
 const DELETIONS: [(Work, Work); 2] = [

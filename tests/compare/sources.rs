@@ -16,9 +16,9 @@ fn main() {
 "#;
 
 /// A right `square` starts with this code in the disruptive work. It needs a folder without the file
-/// of `double`, and a fifth of its CPU limit. The short rounds keep that share on a busy host.
+/// of `double`, and 30 % of its CPU limit. The short rounds keep that share on a busy host.
 const SENSITIVE: &str = "assert!(::std::fs::read(\"litter\").is_err());
-    for _ in 0..1000 {
+    for _ in 0..3000 {
         let start = ::std::time::Instant::now();
         while start.elapsed().as_micros() < 100 {}
     }
