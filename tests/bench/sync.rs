@@ -2,11 +2,13 @@
 //!
 //! Now and then an upload also rewrites the class page, or adds a whole copy of the state to the
 //! history. So the figures are means over enough uploads to include both.
+//!
+//! With `--weeks`, measures the memory and the requests of a whole term instead.
 
 use std::fs::{self, Permissions};
 use std::io::{BufRead, BufReader, Lines};
 use std::os::unix::fs::PermissionsExt;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::{Child, ChildStdout, Command, Stdio};
 use std::time::SystemTime;
 
@@ -16,6 +18,8 @@ use walkdir::WalkDir;
 use crate::program::Measured;
 use crate::{Result, clock};
 use moulinette_moodle::testing::{Site, StandIn, TOKEN};
+
+mod term;
 
 /// The greatest ratio between the CPU times of `sync` and of `grade`.
 const MAX_RATIO: f64 = 1.3;
@@ -39,6 +43,12 @@ pub struct Sync {
     /// Number of new uploads, which are measured one at a time
     #[arg(long, default_value_t = 101)]
     runs: u64,
+    /// Measure the memory for a term of this many weeks, relative to a single class
+    #[arg(long, conflicts_with = "runs", value_parser = clap::value_parser!(u16).range(1..))]
+    weeks: Option<u16>,
+    /// Another build and its cache directory, for that single class
+    #[arg(long, num_args = 2, value_names = ["PROGRAM", "CACHE"], requires = "weeks")]
+    against: Vec<PathBuf>,
     #[command(flatten)]
     measured: Measured,
 }
@@ -46,6 +56,10 @@ pub struct Sync {
 impl Sync {
     pub fn run(&self) -> Result<()> {
         let program = self.measured.prepare()?;
+        if let Some(weeks) = self.weeks {
+            return self.measure_term(&program, weeks);
+        }
+
         let home = tempfile::tempdir_in(crate::work()?)?;
         fs::set_permissions(&home, Permissions::from_mode(0o755))?;
         let command = |arguments: &str| {
@@ -57,12 +71,12 @@ impl Sync {
         let run =
             |arguments: &str| -> Result<f64> { Ok(clock::run(&mut command(arguments))?.0.cpu) };
 
-        write_crates(home.path())?;
+        write_crates(home.path(), "alpha")?;
         run("new course course --starters starters --solutions solutions")?;
 
         let mut site = Site::new(self.students);
         for user in 11..11 + self.students {
-            upload(&mut site, user, &source(&(user % 3).to_string()));
+            upload(&mut site, user, "alpha", &source(&(user % 3).to_string()));
         }
         let moodle = StandIn::start(site);
         eprintln!("syncing {} students, once", self.students);
@@ -76,11 +90,21 @@ impl Sync {
         let start = SystemTime::UNIX_EPOCH.elapsed()?.as_secs();
 
         // A single run starts the program and reads everything, so it costs more than a poll.
-        upload(&mut moodle.site(), 11, &source(&format!("{start} single")));
+        upload(
+            &mut moodle.site(),
+            11,
+            "alpha",
+            &source(&format!("{start} single")),
+        );
         let single = run("sync class --sandbox auto")?;
 
         let mut service = Service::start(command("sync class --sandbox auto --every 1s"))?;
-        upload(&mut moodle.site(), 11, &source(&format!("{start} first")));
+        upload(
+            &mut moodle.site(),
+            11,
+            "alpha",
+            &source(&format!("{start} first")),
+        );
         service.wait_for_report()?;
 
         let class = home.path().join("class");
@@ -94,7 +118,7 @@ impl Sync {
             alone += run("grade work --course course --quiet")?;
 
             let user = 11 + number % self.students;
-            upload(&mut moodle.site(), user, &source(&version));
+            upload(&mut moodle.site(), user, "alpha", &source(&version));
             service.wait_for_report()?;
         }
 
@@ -162,37 +186,48 @@ fn source(version: &str) -> String {
     format!("// Version {version}.\npub fn double(x: u32) -> u32 {{\n    2 * x\n}}\n")
 }
 
-fn upload(site: &mut Site, user: u64, source: &str) {
-    let files = [("alpha/Cargo.toml", MANIFEST), ("alpha/src/lib.rs", source)];
-    site.upload(user, &files);
+fn upload(site: &mut Site, user: u64, name: &str, source: &str) {
+    let manifest = MANIFEST.replace("alpha", name);
+    site.upload(
+        user,
+        &[
+            (&format!("{name}/Cargo.toml"), &manifest),
+            (&format!("{name}/src/lib.rs"), source),
+        ],
+    );
     site.now += 1;
 }
 
 fn write(home: &Path, folder: &str, source: &str) -> Result<()> {
+    let name = folder.rsplit('/').next().unwrap_or_default();
     let folder = home.join(folder);
     fs::create_dir_all(folder.join("src"))?;
-    fs::write(folder.join("Cargo.toml"), MANIFEST)?;
+    fs::write(folder.join("Cargo.toml"), MANIFEST.replace("alpha", name))?;
     Ok(fs::write(folder.join("src/lib.rs"), source)?)
 }
 
-/// Writes the starter and the solution of a course with one exercise.
-fn write_crates(home: &Path) -> Result<()> {
+/// Writes the starter and the solution of the exercise `name`.
+fn write_crates(home: &Path, name: &str) -> Result<()> {
     write(
         home,
-        "starters/alpha",
+        &format!("starters/{name}"),
         "pub fn double(_x: u32) -> u32 {\n    1\n}\n",
     )?;
-    write(home, "solutions/alpha", &source("of the teacher"))?;
+    write(
+        home,
+        &format!("solutions/{name}"),
+        &source("of the teacher"),
+    )?;
 
     let mut tests = String::new();
     for x in 0..TESTS {
         tests += &format!(
-            "#[test]\nfn doubles_{x}() {{\n    assert_eq!(alpha::double({x}), {x} + {x});\n}}\n"
+            "#[test]\nfn doubles_{x}() {{\n    assert_eq!({name}::double({x}), {x} + {x});\n}}\n"
         );
     }
-    fs::create_dir_all(home.join("solutions/alpha/tests"))?;
+    fs::create_dir_all(home.join(format!("solutions/{name}/tests")))?;
     Ok(fs::write(
-        home.join("solutions/alpha/tests/spec.rs"),
+        home.join(format!("solutions/{name}/tests/spec.rs")),
         tests,
     )?)
 }

@@ -58,7 +58,7 @@ pub(crate) enum Command {
     Show(catalog::ShowArgs),
     /// Read, comment on and mark the code of a graded class in a browser
     Mark(mark::MarkArgs),
-    /// Recompute the marks of a class after editing rubrics or adjustments
+    /// Preview or apply edits of rubrics, adjustments or a synced course
     Rescore(rescore::RescoreArgs),
     /// List the changes to the marks of a class, or return to an earlier state
     History(history::HistoryArgs),

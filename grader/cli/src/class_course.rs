@@ -15,6 +15,14 @@ use moulinette_model::command_line;
 ///
 /// Fails if the recorded course is gone, or if two classes recorded different courses.
 pub(super) fn recall<P: AsRef<Path>>(dirs: &[P], common: &Common) -> Result<Common, CliError> {
+    // Anybody in the course can upload to a synced class, so an advised grading must be strict.
+    let is_synced = |dir: &P| matches!(moulinette_moodle::read_address(dir.as_ref()), Ok(Some(_)));
+    if dirs.iter().any(is_synced) {
+        command_line::update_context(|context| {
+            context.sandbox.get_or_insert_with(|| "strict".to_owned());
+        });
+    }
+
     if common.course.is_some() {
         return Ok(common.clone());
     }

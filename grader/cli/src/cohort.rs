@@ -24,7 +24,7 @@ mod engine;
 
 pub(super) use engine::HostArgs;
 pub use engine::TaskArgs;
-pub(super) use engine::run_task;
+pub(super) use engine::{grade_here, run_task};
 
 /// The arguments of `moulinette cohort`.
 #[derive(Debug, Args)]
@@ -310,7 +310,11 @@ pub(super) fn merge(args: &MergeArgs, common: &Common) -> Result<Exit, CliError>
 /// Returns the uploads that have no final results, and warns of uploads whose stored results are
 /// damaged. If `part` is given, only the uploads in that share of the class (`--partition`) are
 /// considered.
-fn unfinished<'a>(class: &'a Class, part: Option<Partition>, common: &Common) -> Vec<&'a Upload> {
+pub(super) fn unfinished<'a>(
+    class: &'a Class,
+    part: Option<Partition>,
+    common: &Common,
+) -> Vec<&'a Upload> {
     let mut unfinished = Vec::new();
     for upload in class.uploads() {
         if part.is_some_and(|part| !part.contains(upload)) {

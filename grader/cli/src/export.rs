@@ -45,6 +45,11 @@ pub(super) struct Exports {
 }
 
 impl ExportArgs {
+    /// Returns whether a file of an LMS is to be filled in.
+    pub(crate) fn has_file(&self) -> bool {
+        self.moodle_worksheet.is_some() || self.canvas_gradebook.is_some()
+    }
+
     /// Returns the path of the Moodle worksheet, if one is given.
     pub(crate) fn worksheet(&self) -> Option<&Path> {
         self.moodle_worksheet.as_deref()

@@ -108,7 +108,7 @@ fn restore(args: &HistoryArgs, number: u32, common: &Common) -> Result<Exit, Cli
     let assignment = update.class.state.assignment.clone();
     let (course, catalog) = update::catalog(&update, &[], assignment, common)?;
     update.prepare(&course, &catalog)?;
-    update::remember_course(&update, &course, &catalog, common)?;
+    update::remember_course(&mut update, &course, &catalog, common)?;
 
     // `history` has no options for Moodle or Canvas, so nothing is exported.
     let exports = ExportArgs::default().open(&args.dir)?;

@@ -9,9 +9,11 @@
 //! - `session.rs` opens the course and the host, and `selection.rs` chooses the exercises.
 //! - `output.rs` prints, and `destination.rs` writes report files.
 
+mod applied_course;
 mod args;
 mod catalog;
 mod class_course;
+mod class_folder;
 mod cohort;
 mod current_course;
 mod default_card;

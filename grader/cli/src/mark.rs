@@ -1,15 +1,15 @@
 //! The command `mark`, which serves a graded class to the markers' browsers.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use clap::Args;
 use nix::unistd::{Uid, User};
 
-use super::{CliError, Common, Exit, output};
+use super::{CliError, Common, Exit, class_folder, output};
 use moulinette_cohort::Class;
 use moulinette_cohort::marking::{Links, MarkerName};
 use moulinette_host::{scheduler, signals};
-use moulinette_mark::{Options, Server, Session};
+use moulinette_mark::{Classes, Options, Server};
 use moulinette_model::advise;
 
 mod links;
@@ -20,7 +20,7 @@ use open::{Opened, open};
 
 #[derive(Debug, Args)]
 pub(super) struct MarkArgs {
-    /// The class directory that `cohort` wrote
+    /// The class directory that `cohort` or `sync` wrote, or a folder of classes
     dir: PathBuf,
     /// The port on 127.0.0.1 to listen on [default: that of the links, or else a free one]
     #[arg(long, value_name = "N")]
@@ -40,18 +40,27 @@ pub(super) struct MarkArgs {
 /// Runs the command `mark`: prints the address of the page for marking a class by hand, and serves
 /// the page until a signal arrives.
 pub(super) fn run(args: &MarkArgs, common: &Common) -> Result<Exit, CliError> {
+    let classes = class_folder::list_classes(&args.dir).unwrap_or_default();
+    let is_folder = !classes.is_empty();
     if args.links.changes_links() {
-        // This fails unless the directory is a class.
-        Class::open(&args.dir)?;
+        if !is_folder {
+            // This fails unless the directory is a class.
+            Class::open(&args.dir)?;
+        }
         let login = login().ok();
         args.links
             .change_links(&args.dir, args.port, login.as_ref())?;
         return Ok(Exit::Done);
     }
 
-    let Opened { marking, warning } = open(&args.dir, common)?;
-    if let Some(warning) = warning {
-        output::warn(&warning, common);
+    // A single class that cannot be opened is an error. In a folder, the first page lists it.
+    let mut single_class = None;
+    if !is_folder {
+        let Opened { marking, warning } = open(&args.dir, common)?;
+        if let Some(warning) = warning {
+            output::warn(&warning, common);
+        }
+        single_class = Some(marking);
     }
 
     let marker = match &args.marker {
@@ -71,18 +80,17 @@ pub(super) fn run(args: &MarkArgs, common: &Common) -> Result<Exit, CliError> {
         hides_names: links.hides_names,
     };
 
-    // The session calls the closure to read the class again when another command has changed it.
-    let dir = args.dir.clone();
+    // The closure reads a class at its first use, and again when another command has changed it.
     let global_options = common.clone();
-    let reopen = move || match open(&dir, &global_options) {
+    let reopen = move |dir: &Path| match open(dir, &global_options) {
         Ok(opened) => Ok(opened.marking),
         Err(error) => Err(error.message().into()),
     };
-    let session = Session::new(marking, reopen, options)?;
+    let classes = Classes::new(&args.dir, single_class, reopen, options)?;
     announce(&server, &marker, &links, common)?;
 
     let stop = signals::token();
-    let served = scheduler::block_on(stop.run_until_cancelled(session.serve(server)));
+    let served = scheduler::block_on(stop.run_until_cancelled(classes.serve(server)));
     served.transpose().map_err(CliError::failed)?;
 
     let command = advise!("rescore {}", args.dir.display());

@@ -5,18 +5,25 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 
-use super::cohort::HostArgs;
+use super::applied_course::GradingArgs;
+use super::class_folder::{self, Failures, SyncedFolder};
 use super::export::ExportArgs;
 use super::report::read_scorecard;
 use super::update::{self, UpdateArgs};
-use super::{CliError, Common, Exit, class_course, output};
-use moulinette_cohort::Class;
+use super::{CliError, Common, Exit, class_course, output, session};
+use moulinette_cohort::{Class, CourseLink, folder};
+use moulinette_course::catalog::read_rules;
+use moulinette_host::signals;
 use moulinette_report::diff::{self, Marks};
 use moulinette_report::sanitize;
 
+mod course_change;
+
+use course_change::CourseChange;
+
 #[derive(Debug, Args)]
 pub(super) struct RescoreArgs {
-    /// The class directory that `cohort` wrote
+    /// The class directory that `cohort` or `sync` wrote, or a folder of classes
     dir: PathBuf,
     /// Replace the scorecards, reports and grades [default: only preview the changes]
     #[arg(long)]
@@ -26,24 +33,111 @@ pub(super) struct RescoreArgs {
     #[command(flatten)]
     exports: ExportArgs,
     #[command(flatten)]
-    host: HostArgs,
+    grading: GradingArgs,
 }
 
-/// Runs the command `rescore`: scores the stored results of a class again. Records the new marks
-/// with `--apply`, and otherwise only prints a preview.
+/// Runs the command `rescore`. Records the new marks with `--apply`, and otherwise only prints a
+/// preview.
 pub(super) fn run(args: &RescoreArgs, common: &Common) -> Result<Exit, CliError> {
+    let mut dirs = class_folder::list_classes(&args.dir).unwrap_or_default();
+    let site = class_folder::read_site(&args.dir).unwrap_or_default();
+    if dirs.is_empty() && site.is_none() {
+        return rescore_class(&args.dir, args, common);
+    }
+    if args.exports.has_file() {
+        return Err(CliError::usage(
+            "a file of an LMS is for one assignment; give the directory of that class",
+        ));
+    }
+
+    let common = &class_course::recall(&[&args.dir], common)?;
+    let mut failures = Failures::default();
+    if let Some(site) = &site {
+        // An invalid `course.toml` is reported once, and not for each class.
+        let course = &session::course(common)?;
+        let rules = read_rules(course)?;
+        let dir = &args.dir;
+        if args.apply
+            && let Some(root) = &common.course
+        {
+            CourseLink::write(dir, root).map_err(CliError::failed)?;
+        }
+
+        let mut new = class_folder::list_new(dir, &rules);
+        new.retain(|it| {
+            common
+                .assignment
+                .as_ref()
+                .is_none_or(|name| it.name == *name)
+        });
+        let folder = SyncedFolder { dir, site, course };
+        for assignment in &new {
+            failures.note(
+                &assignment.name,
+                folder.add_class(assignment, args.apply, common),
+            );
+        }
+        if !new.is_empty() && !args.apply {
+            output::print("No class was created. Add `--apply` for that.")?;
+        }
+        if !new.is_empty() && common.assignment.is_some() {
+            return failures.into_result().map(|()| Exit::Done);
+        }
+    }
+
+    if let Some(name) = &common.assignment {
+        dirs = vec![folder::locate_class(&args.dir, name)];
+    }
+    for dir in dirs {
+        failures.note(&folder::name_of(&dir), rescore_class(&dir, args, common));
+        if signals::received().is_some() {
+            return Err(CliError::failed("interrupted"));
+        }
+    }
+    failures.into_result().map(|()| Exit::Done)
+}
+
+/// Scores the stored results of the class in `dir` again. A synced class is first graded again, if
+/// its checks have changed.
+fn rescore_class(dir: &Path, args: &RescoreArgs, common: &Common) -> Result<Exit, CliError> {
     // `begin` locks the directory, and creates it if it is missing. The class is opened first, so
     // that a mistyped path is refused instead.
-    let class = Class::open(&args.dir)?;
+    let class = Class::open(dir)?;
 
     // Without `--course`, use the course that the class was graded with.
-    let common = &class_course::recall(&[&args.dir], common)?;
-    let exports = args.exports.open(&args.dir)?;
+    let common = &class_course::recall(&[dir], common)?;
+    let exports = args.exports.open(dir)?;
+
+    let mut change = None;
+    if class.state.is_synced() {
+        change = Some(CourseChange::find(&class, common)?);
+    }
+
+    // A new state makes `sync` look at every report, so a folder's unchanged classes get none.
+    if dir != args.dir {
+        let name = folder::name_of(dir);
+        let has_options =
+            args.update.changes_class() || common.lang.is_some() || common.rubrics.is_some();
+        let has_edits = !class
+            .unapplied_edits()
+            .map_err(CliError::failed)?
+            .is_empty();
+        if !has_options && !has_edits && change.as_ref().is_some_and(CourseChange::is_empty) {
+            return output::print(&format!("{name}: unchanged")).map(|()| Exit::Done);
+        }
+        output::print(&format!("{name}:"))?;
+    }
+
+    // The class is not locked yet, so `sync` goes on meanwhile.
+    if let Some(change) = &change {
+        change.announce()?;
+        change.grade(&class, args.grading, common)?;
+    }
 
     // `pending` holds the class with the changes so far, which are recorded only by `finish`.
     let options = &args.update;
     let mut pending = if args.apply {
-        options.begin(&args.dir, common)?
+        options.begin(dir, common)?
     } else {
         options.begin_preview(class)
     };
@@ -52,6 +146,9 @@ pub(super) fn run(args: &RescoreArgs, common: &Common) -> Result<Exit, CliError>
     let assignment = pending.class.state.assignment.clone();
     let classes_to_merge: &[Class] = &[];
     let (course, catalog) = update::catalog(&pending, classes_to_merge, assignment, common)?;
+    if let Some(change) = &change {
+        change.bring_into(&mut pending, &course, args.grading, common)?;
+    }
 
     // Take over newer groups and extensions from `--moodle-worksheet`, if that option is given.
     update::follow_worksheet(&mut pending, &args.exports, &catalog)?;
@@ -71,7 +168,8 @@ pub(super) fn run(args: &RescoreArgs, common: &Common) -> Result<Exit, CliError>
     // Even a preview stores the new results, beside the old ones, so that `--apply` gives the marks
     // that the preview has shown.
     if may_change_verdicts {
-        args.host
+        args.grading
+            .host(pending.class.state.is_synced())
             .grade_again(&pending.class, course, &catalog, common)?;
     }
 
@@ -81,7 +179,7 @@ pub(super) fn run(args: &RescoreArgs, common: &Common) -> Result<Exit, CliError>
         pending.review_export(exports.review(), &catalog.rules);
         let (text, ungraded_count) = pending.preview(&catalog)?;
         output::print(&sanitize(&text))?;
-        let unwritten = if may_change_verdicts {
+        let unwritten = if may_change_verdicts || change.is_some() {
             "No mark"
         } else {
             "Nothing"
@@ -92,8 +190,16 @@ pub(super) fn run(args: &RescoreArgs, common: &Common) -> Result<Exit, CliError>
         ungraded_count
     };
 
+    // `sync` takes its own lock before that of the class, so the class is unlocked first.
+    let class = pending.into_class();
+    if args.apply
+        && let Some(address) = change.and_then(|change| change.new_address)
+    {
+        moulinette_moodle::write_address(dir, &address)?;
+    }
+
     // Fail if the work of any student is left without a mark.
-    update::require_graded(ungraded_count, &pending.class)
+    update::require_graded(ungraded_count, &class)
 }
 
 /// Returns the marks that the class in `dir` has recorded, by the student's ID.

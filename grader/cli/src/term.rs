@@ -4,9 +4,10 @@ use std::path::PathBuf;
 
 use clap::Args;
 
+use super::applied_course::GradingArgs;
 use super::export::ExportArgs;
-use super::{CliError, Common, Exit, SandboxArg};
-use super::{class_course, output, selection, session, sync, update};
+use super::{CliError, Common, Exit};
+use super::{class_course, class_folder, output, selection, session, sync, update};
 use moulinette_cohort::{Class, Concern, Student, Term};
 use moulinette_course::Course;
 use moulinette_course::catalog::read_rules;
@@ -16,8 +17,7 @@ use moulinette_report::{escape, sanitize};
 
 #[derive(Debug, Args)]
 pub(super) struct TermArgs {
-    /// The class directories that `cohort` wrote, one per assignment, and CSV files with external
-    /// marks
+    /// The class directories (one per assignment) or their folder, and CSV files with external marks
     #[arg(required = true, value_name = "CLASS|CSV")]
     classes: Vec<PathBuf>,
     /// The directory for the grades, the page and the statements
@@ -35,9 +35,8 @@ pub(super) struct TermArgs {
     /// Use the recorded marks of synced classes, without reading Moodle first
     #[arg(long, conflicts_with = "moodle")]
     no_sync: bool,
-    /// How to isolate the new uploads of synced classes
-    #[arg(long, value_name = "MODE", default_value = "strict")]
-    sandbox: SandboxArg,
+    #[command(flatten)]
+    grading: GradingArgs,
     #[command(flatten)]
     exports: ExportArgs,
 }
@@ -51,8 +50,13 @@ pub(super) fn run(args: &TermArgs, common: &Common) -> Result<Exit, CliError> {
         return Err(CliError::Usage(message.to_owned()));
     }
 
+    let mut paths = Vec::new();
+    for path in &args.classes {
+        paths.extend(class_folder::expand(path)?);
+    }
+
     // Without `--course`, use the course that the classes were graded with.
-    let common = &class_course::recall(&args.classes, common)?;
+    let common = &class_course::recall(&paths, common)?;
     let exports = args.exports.open(&args.output)?;
 
     let moodle = match &args.moodle {
@@ -81,7 +85,7 @@ pub(super) fn run(args: &TermArgs, common: &Common) -> Result<Exit, CliError> {
     let read_catalog = |course: &Course, exercises: &[ExerciseId]| {
         selection::catalog(course, exercises, common).map_err(|error| error.message().into())
     };
-    let mut term = Term::open(&args.classes, &course, &edited, &read_catalog)?;
+    let mut term = Term::open(&paths, &course, &edited, &read_catalog)?;
     term.language = common.lang.unwrap_or(term.language);
     if args.moodle.is_some() {
         term.hold_back_unsent_marks()?;
@@ -144,9 +148,18 @@ pub(super) fn run(args: &TermArgs, common: &Common) -> Result<Exit, CliError> {
 
 /// Brings the term's synced classes up to date.
 fn sync_classes(args: &TermArgs, common: &Common) -> Result<(), CliError> {
-    for dir in &args.classes {
-        if dir.is_dir() && Class::open(dir)?.state.is_synced() {
-            sync::catch_up(dir, args.moodle.as_ref(), args.sandbox, common).inspect_err(|_| {
+    let mut dirs = Vec::new();
+    for path in args.classes.iter().filter(|path| path.is_dir()) {
+        // A synced folder has the confirmed site for all its classes.
+        match class_folder::read_site(path)? {
+            Some(_) => dirs.push(path.clone()),
+            None => dirs.extend(class_folder::expand(path)?),
+        }
+    }
+
+    for dir in &dirs {
+        if class_folder::read_site(dir)?.is_some() || Class::open(dir)?.state.is_synced() {
+            sync::catch_up(dir, args.moodle.as_ref(), args.grading, common).inspect_err(|_| {
                 let advice = format!(
                     "`{}` could not be synced; `--no-sync` uses its recorded marks, but sends no totals",
                     dir.display()

@@ -13,6 +13,7 @@ use moulinette_cohort::{
 };
 use moulinette_course::Course;
 use moulinette_course::catalog::{Catalog, Package, read_rules};
+use moulinette_host::cache;
 use moulinette_model::advise;
 use moulinette_model::points::Points;
 use moulinette_report::{escape, sanitize};
@@ -35,6 +36,11 @@ pub(super) struct UpdateArgs {
 }
 
 impl UpdateArgs {
+    /// Returns whether these options change a class even if none of its files was edited.
+    pub(crate) fn changes_class(&self) -> bool {
+        self.require_completions || !self.remove.is_empty() || !self.reinstate.is_empty()
+    }
+
     /// Locks the class in `dir`, and begins to change it.
     pub(crate) fn begin(&self, dir: &Path, common: &Common) -> Result<Update, CliError> {
         let mut update = Update::begin(dir, || warn_of_wait(dir, common))?;
@@ -68,14 +74,22 @@ impl UpdateArgs {
 }
 
 /// Makes the class remember the folder of its course, and the materials with which it can be marked
-/// without that folder.
+/// without that folder. For a synced class, `course` becomes the applied course.
 pub(super) fn remember_course(
-    update: &Update,
+    update: &mut Update,
     course: &Course,
     catalog: &Catalog,
     common: &Common,
 ) -> Result<(), CliError> {
     update.remember_course(common.course.as_deref())?;
+    if update.class.state.is_synced() && !update.is_preview() {
+        let cache = cache::root(common.cache_dir.as_deref()).map_err(CliError::failed)?;
+        update
+            .class
+            .apply_course(course, &cache)
+            .map_err(CliError::failed)?;
+    }
+
     let materials = collect_materials(&update.class, course, catalog)?;
     Ok(update.remember_materials(&materials)?)
 }
@@ -191,9 +205,13 @@ pub(super) fn require_no_gaps(gaps: usize, class: &Class, remedy: &str) -> Resul
 }
 
 /// Like [`require_no_gaps`], for a command that grades nothing, such as `rescore`. The remedy is to
-/// run `cohort`.
+/// run `cohort` or `sync`.
 pub(super) fn require_graded(gaps: usize, class: &Class) -> Result<Exit, CliError> {
-    let command = advise!("cohort --output {}", class.dir.display());
+    let command = if class.state.is_synced() {
+        advise!("sync {}", class.dir.display())
+    } else {
+        advise!("cohort --output {}", class.dir.display())
+    };
     let remedy = format!("fix the cause and run `{command}`");
     require_no_gaps(gaps, class, &remedy)
 }

@@ -16,8 +16,7 @@ use serde::{Deserialize, Serialize};
 use super::layout::{ADJUSTMENTS, APPLIED_RUBRICS, HAND_MARKS, HISTORY, MARKS, STATE_FILE};
 use super::marker_files::MarkerFiles;
 use super::storage::{self, Format, Remedy, StorageError};
-use super::{ClassState, CohortError, Upload, changes};
-use moulinette_course::Course;
+use super::{ClassState, CohortError, Upload};
 use moulinette_engine::grade::Grading;
 use moulinette_host::signals;
 use moulinette_model::ids::ExerciseId;
@@ -169,17 +168,6 @@ impl Class {
             files.push(format!("{MARKS}/"));
         }
         Ok(files)
-    }
-
-    /// Describes each setting in the rubrics of `course` that the instructor has changed since the
-    /// marks were recorded. Settings that do not concern this class are left out.
-    pub fn unapplied_settings(&self, course: &Course) -> Vec<String> {
-        // The class's own version of a rubric replaces the course's version.
-        let mut course = course.clone();
-        self.state.rubrics.apply_own(&mut course, &self.dir);
-
-        let changes = changes::in_course(&self.state, &course);
-        changes.iter().map(ToString::to_string).collect()
     }
 
     /// Reads the stored results of `upload`. Returns `None` if the upload is not graded yet.
@@ -353,6 +341,13 @@ pub(super) fn lock_file(
         }
     }
     Ok(file)
+}
+
+/// Returns whether another process holds the lock of the class in `dir`, or the lock `name`.
+pub(super) fn is_locked(dir: &Path, name: &str) -> bool {
+    let open = |name| File::options().write(true).open(dir.join(name));
+    let mut files = [LOCK, name].into_iter().flat_map(open);
+    files.any(|file| !try_lock(&file))
 }
 
 fn create_lock_file(dir: &Path, name: &str) -> io::Result<File> {

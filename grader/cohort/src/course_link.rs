@@ -39,7 +39,7 @@ impl CourseLink {
     }
 
     /// Makes the class in `dir` remember the folder `course`.
-    pub(super) fn write(dir: &Path, course: &Path) -> io::Result<()> {
+    pub fn write(dir: &Path, course: &Path) -> io::Result<()> {
         let link = Self {
             format: Format::V2,
             course: fs_err::canonicalize(course)?,

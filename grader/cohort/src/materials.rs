@@ -120,7 +120,12 @@ impl Materials {
                 source: class.dir.join(APPLIED_RUBRICS).join(name),
             });
         }
-        Ok(self.catalog.to_catalog(rubrics)?)
+
+        let mut catalog = self.catalog.to_catalog(rubrics)?;
+        if let Some((assignment, due)) = class.state.rubrics.moodle_due() {
+            catalog.rules.set_moodle_due(&assignment, due);
+        }
+        Ok(catalog)
     }
 }
 

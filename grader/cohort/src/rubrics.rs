@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 use std::io;
 use std::path::Path;
 
+use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use serde::{Deserialize, Serialize};
 use toml::{Table, Value};
@@ -32,9 +33,23 @@ struct File {
     /// when the class replaced it. `None` if the class uses the course's file.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     replaces: Option<String>,
+    /// For `course.toml`, the class's assignment and its due date in Moodle, which completes the text.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    moodle_due: Option<(String, Timestamp)>,
 }
 
 impl Rubrics {
+    /// Returns the class's assignment with its due date in Moodle, if `sync` has recorded one.
+    pub(super) fn moodle_due(&self) -> Option<(String, Timestamp)> {
+        self.0.get("course.toml")?.moodle_due.clone()
+    }
+
+    pub(super) fn set_moodle_due(&mut self, due: Option<(String, Timestamp)>) {
+        if let Some(file) = self.0.get_mut("course.toml") {
+            file.moodle_due = due;
+        }
+    }
+
     /// Returns the rubrics that the class stores after an update: the files with which `course`
     /// scores `exercises`. `self` has the rubrics from before the update.
     pub(super) fn succeed(&self, course: &Course, exercises: &[ExerciseId]) -> Self {
@@ -47,11 +62,13 @@ impl Rubrics {
                 continue;
             };
             let replaces = self.replaced_digest(&name, &text, &course.original_rubric(&name));
+            let moodle_due = self.0.get(&name).and_then(|file| file.moodle_due.clone());
             files.insert(
                 name,
                 File {
                     text: text.into_owned(),
                     replaces,
+                    moodle_due,
                 },
             );
         }
@@ -122,6 +139,7 @@ impl Rubrics {
     /// file that `course` has already replaced, for example from `--rubrics`, is left as it is.
     /// `dir` is the class directory.
     pub fn apply_own(&self, course: &mut Course, dir: &Path) {
+        course.moodle_due = self.moodle_due();
         for (name, file) in &self.0 {
             if file.replaces.is_some() {
                 course.offer_rubric(name, &file.text, dir.join(APPLIED_RUBRICS).join(name));
@@ -133,6 +151,7 @@ impl Rubrics {
     /// the marks were computed with. Unlike [`Self::apply_own`], this also overrides later edits of
     /// the course's files. `dir` is the class directory.
     pub fn apply_all(&self, course: &mut Course, dir: &Path) {
+        course.moodle_due = self.moodle_due();
         for (name, text) in self.files() {
             if course.original_rubric(name) != text {
                 course.offer_rubric(name, text, dir.join(APPLIED_RUBRICS).join(name));

@@ -92,6 +92,18 @@ pub struct ClassState {
     pub(super) superseded: BTreeSet<(String, Option<String>)>,
     /// The texts of the rubrics that the marks were computed with.
     pub rubrics: Rubrics,
+    /// The version of the course that `sync` grades with. `None` unless the class is synced.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) course_version: Option<CourseVersion>,
+}
+
+/// The course as the instructor last applied it to a class.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct CourseVersion {
+    /// The digest of the files of the class's exercises.
+    pub(super) digest: String,
+    /// All exercises of the course, which the recorded `course.toml` may name.
+    pub(super) exercises: Vec<String>,
 }
 
 /// The description of one state in the history of a class.
@@ -162,6 +174,12 @@ fn is_zero(number: &u32) -> bool {
 }
 
 impl ClassState {
+    /// Records the general `due` date that the class's assignment has in Moodle.
+    pub fn set_moodle_due(&mut self, due: Option<Timestamp>) {
+        self.rubrics
+            .set_moodle_due(self.assignment.clone().zip(due));
+    }
+
     /// Returns the `time_zone` of the class's `course.toml`, or else UTC.
     pub fn time_zone(&self) -> TimeZone {
         self.rubrics.time_zone()

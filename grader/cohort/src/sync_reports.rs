@@ -48,6 +48,7 @@ impl<'a> Reports<'a> {
             public_inputs: digest(&(
                 &state.rubrics,
                 &state.settings,
+                &state.course_version,
                 state.language,
                 state.requires_completions,
             )),

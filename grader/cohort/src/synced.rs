@@ -249,6 +249,11 @@ pub fn lock(dir: &Path, on_wait: impl FnOnce()) -> Result<File, CohortError> {
     crate::class::lock_file(dir, LOCK, on_wait)
 }
 
+/// Returns whether an exchange about the class in `dir` would have to wait for another process.
+pub fn is_busy(dir: &Path) -> bool {
+    crate::class::is_locked(dir, LOCK)
+}
+
 /// Reads what `sync` remembers about the class or term in `dir`, if anything.
 pub fn read_memory<T: DeserializeOwned>(dir: &Path) -> Result<Option<T>, CohortError> {
     Ok(storage::read_json(&dir.join(MEMORY), Remedy::GiveAddress)?)

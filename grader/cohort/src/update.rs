@@ -178,6 +178,11 @@ impl Update {
         self.class
     }
 
+    /// Returns whether the update only shows its effects.
+    pub fn is_preview(&self) -> bool {
+        self.lock.is_none()
+    }
+
     fn is_restoring(&self) -> bool {
         self.restored.is_some()
     }

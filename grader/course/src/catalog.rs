@@ -194,6 +194,9 @@ pub fn read_rules(course: &Course) -> Result<CourseRules, Invalid> {
         (Err(problems), Ok(_)) | (Ok(_), Err(problems)) => return Err(Invalid(problems)),
     };
 
+    if let Some((assignment, due)) = &course.moodle_due {
+        rules.set_moodle_due(assignment, *due);
+    }
     if let Some(handout) = course.handout() {
         rules.unpublished = rules.exercises.clone();
         rules
@@ -207,7 +210,7 @@ pub fn read_rules(course: &Course) -> Result<CourseRules, Invalid> {
 fn read_course_file(course: &Course) -> Result<CourseRules, Vec<Diagnostic>> {
     let known = match course.handout() {
         Some(handout) => handout.index.course_exercises.clone(),
-        None => course.entries("exercises"),
+        None => [course.entries("exercises"), course.later_exercises.clone()].concat(),
     };
 
     let path = "rubrics/course.toml";

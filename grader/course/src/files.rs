@@ -6,6 +6,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, OnceLock};
 
+use jiff::Timestamp;
 use walkdir::WalkDir;
 
 use super::file_path::join;
@@ -32,6 +33,10 @@ pub struct Course {
     /// The folders of the course's own crates that manifests depend on by path.
     path_crates: BTreeSet<String>,
     manifest: Arc<OnceLock<Option<CargoManifest>>>,
+    /// The name of an assignment, and the due date that a class has recorded from Moodle.
+    pub moodle_due: Option<(String, Timestamp)>,
+    /// Further exercises that `course.toml` may name, because that file is newer than the others.
+    pub later_exercises: Vec<String>,
 }
 
 /// A file of `rubrics/` that was replaced by a file from outside the course, as with `--rubrics`.
@@ -92,6 +97,8 @@ impl Course {
         Self {
             path_crates: path_crates::find(&files),
             manifest: Arc::default(),
+            moodle_due: None,
+            later_exercises: Vec::new(),
             files,
             origin,
             replaced: BTreeMap::new(),

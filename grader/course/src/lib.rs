@@ -58,6 +58,7 @@ pub mod suite;
 pub mod test_work;
 pub mod testing;
 pub mod translation;
+mod version;
 
 pub use files::{Course, CourseError, MAX_FILE_BYTES, Origin, SAMPLES, hash_file, read_tree};
 pub use parts::is_ignored;

@@ -2,7 +2,8 @@
 //! calls to a handler.
 //!
 //! No part of a request ever becomes a path on disk. The page's files are compiled in, and everything
-//! about the class is a call: `POST /api` with a JSON body.
+//! about the class is a call: `POST /api` with a JSON body. In a folder of classes, the page and the
+//! calls of each class are below `/-/KEY/`.
 
 use std::convert::Infallible;
 use std::io;
@@ -53,9 +54,10 @@ const HEADERS: [(&str, &str); 6] = [
     ("x-content-type-options", "nosniff"),
 ];
 
-/// A function that takes the sender and the body of an authorised API request, and returns the
-/// status and the JSON of the response. The function may block.
-pub(crate) type Handler = dyn Fn(&Marker, &[u8]) -> (StatusCode, String) + Send + Sync;
+/// A function that takes the sender, the key of the class and the body of an authorised API request,
+/// and returns the status and the JSON of the response. The function may block.
+pub(crate) type Handler =
+    dyn Fn(&Marker, Option<&str>, &[u8]) -> (StatusCode, String) + Send + Sync;
 
 type Reply = Response<Full<Bytes>>;
 
@@ -72,6 +74,25 @@ struct Site {
     links: LinksFile,
     rate_limiter: RateLimiter,
     handler: Box<Handler>,
+    is_folder: bool,
+}
+
+impl Site {
+    /// Splits `path` into the key of a class, if it has one, and the path of a file or of the calls.
+    fn split_path<'a>(&self, path: &'a str) -> (Option<&'a str>, &'a str) {
+        if !self.is_folder {
+            return (None, path);
+        }
+        if path == "/" {
+            return (None, "/overview.html");
+        }
+
+        let below = path.strip_prefix("/-/");
+        match below.and_then(|rest| rest.split_at_checked(rest.find('/')?)) {
+            Some((key, rest)) => (Some(key), rest),
+            None => (None, path),
+        }
+    }
 }
 
 impl Server {
@@ -104,14 +125,20 @@ impl Server {
         self.instructor.token.append_to(page)
     }
 
-    /// Accepts connections for the class in `dir`, until the future is dropped.
-    pub(crate) async fn accept(self, dir: &Path, handler: Box<Handler>) -> io::Result<()> {
+    /// Accepts connections for the class or the folder of classes in `dir`, until the future is dropped.
+    pub(crate) async fn accept(
+        self,
+        dir: &Path,
+        is_folder: bool,
+        handler: Box<Handler>,
+    ) -> io::Result<()> {
         let listener = TcpListener::from_std(self.listener)?;
         let site = Arc::new(Site {
             instructor: self.instructor,
             links: LinksFile::open(dir),
             rate_limiter: RateLimiter::default(),
             handler,
+            is_folder,
         });
 
         let mut connections = Connections::default();
@@ -173,7 +200,7 @@ async fn route(
     // limit, or one client could keep all markers from loading the page. Like a refusal, such a
     // response comes from memory.
     let Some(open_call) = site.rate_limiter.admit(name, Instant::now()) else {
-        let path = find_path(&request, &cached_links)?;
+        let (_, path) = site.split_path(find_path(&request, &cached_links)?);
         return find_asset(request.method(), path).ok_or(Refusal::TooManyRequests);
     };
 
@@ -196,7 +223,7 @@ async fn answer(
     // The links are read for each request, so that a revoked link stops working at once.
     let links = site.links.read().await.ok_or(Refusal::UnreadableLinks)?;
 
-    let path = find_path(&request, &links)?;
+    let (class, path) = site.split_path(find_path(&request, &links)?);
     if let Some(asset) = find_asset(request.method(), path) {
         return Ok(asset);
     }
@@ -205,7 +232,8 @@ async fn answer(
     if request.method() != Method::POST || path != "/api" {
         return Ok(failure(StatusCode::NOT_FOUND, "there is no such page"));
     }
-    Ok(call(request.into_body(), sender, open_call, site).await)
+    let class = class.map(str::to_owned);
+    Ok(call(request.into_body(), sender, class, open_call, site).await)
 }
 
 /// Returns the path of `request`, without the path of the reverse proxy. Fails if the request has
@@ -229,7 +257,13 @@ fn find_asset(method: &Method, path: &str) -> Option<Reply> {
 }
 
 /// Reads the `body` of a call, and passes it to the handler.
-async fn call(body: Incoming, sender: Marker, open_call: OpenCall, site: Arc<Site>) -> Reply {
+async fn call(
+    body: Incoming,
+    sender: Marker,
+    class: Option<String>,
+    open_call: OpenCall,
+    site: Arc<Site>,
+) -> Reply {
     let reading = Limited::new(body, MAX_BODY_BYTES).collect();
     let body = match tokio::time::timeout(READ_TIMEOUT, reading).await {
         Ok(Ok(body)) => body.to_bytes(),
@@ -243,7 +277,7 @@ async fn call(body: Incoming, sender: Marker, open_call: OpenCall, site: Arc<Sit
     let turn = open_call.wait_for_turn().await;
     let work = move || {
         let _permits = (open_call, turn);
-        (site.handler)(&sender, &body)
+        (site.handler)(&sender, class.as_deref(), &body)
     };
     match tokio::task::spawn_blocking(work).await {
         Ok((status, json)) => reply(status, "application/json", json),

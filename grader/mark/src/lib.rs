@@ -7,6 +7,7 @@
 //! | Accept it, and serve the page's own files | `http`, `connections`, `assets` |
 //! | Check its host and origin, and find its marker | `access`, `public_url`, `token`, `links` |
 //! | Limit each marker's calls | `rate_limit` |
+//! | Find its class, or sum up all classes of a folder | `classes`, `overview` |
 //! | Read or save marks | `session` |
 //! | Choose the next student to mark | `next` |
 //! | Name the students, and render their work | `roster`, `views`, `summary` |
@@ -15,11 +16,13 @@
 
 mod access;
 mod assets;
+mod classes;
 mod connections;
 mod http;
 mod links;
 mod marker;
 mod next;
+mod overview;
 mod public_url;
 mod rate_limit;
 mod roster;
@@ -28,7 +31,8 @@ mod summary;
 mod token;
 mod views;
 
+pub use classes::Classes;
 pub use http::Server;
 pub use links::invite;
 pub use public_url::{InvalidUrl, PublicUrl};
-pub use session::{Options, Session};
+pub use session::Options;

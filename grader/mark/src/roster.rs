@@ -34,12 +34,12 @@ pub(crate) struct Member {
 /// A student or a team in the page's list.
 #[derive(Serialize)]
 pub(crate) struct Entry {
-    key: String,
-    alias: String,
+    pub(crate) key: String,
+    pub(crate) alias: String,
     /// The name of the student, or of the team and its members. `None` if names are hidden.
-    name: Option<String>,
-    has_earlier: bool,
-    criteria: BTreeMap<String, Stage>,
+    pub(crate) name: Option<String>,
+    pub(crate) has_earlier: bool,
+    pub(crate) criteria: BTreeMap<String, Stage>,
 }
 
 impl Keys {
@@ -89,7 +89,7 @@ impl Keys {
     }
 }
 
-fn key_of(progress: &Progress) -> String {
+pub(crate) fn key_of(progress: &Progress) -> String {
     let identity = match progress.team.as_str() {
         "" => format!("student {}", progress.student),
         team => format!("team {team}"),

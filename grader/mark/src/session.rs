@@ -1,7 +1,6 @@
 //! Answers the calls of the page, for all markers of one class.
 
-use std::io;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{SystemTime, UNIX_EPOCH};
 
@@ -9,33 +8,34 @@ use hyper::StatusCode;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-use crate::http::{Server, describe_failure};
 use crate::marker::{Marker, Role};
 use crate::next::{Choice, Search};
 use crate::roster::{self, Keys};
-use crate::{summary, views};
+use crate::{overview, summary, views};
 use moulinette_cohort::marking::{DeductionEdit, Edit, MarkerName, Marking};
 use moulinette_cohort::marking::{MarkersByStudent, Presence, RequestNumber};
 use moulinette_cohort::{AdjustmentEdit, CohortError};
 
-/// The settings of a [`Session`].
+/// The settings of the server.
+#[derive(Clone)]
 pub struct Options {
     /// Whether the names of students are withheld from the page.
     pub hides_names: bool,
 }
 
-type Open = dyn Fn() -> Result<Marking, OpenError> + Send + Sync;
+/// Reads the class in a directory.
+pub(crate) type Open = dyn Fn(&Path) -> Result<Marking, OpenError> + Send + Sync;
 
 /// The reason why the class or its course cannot be read again.
-type OpenError = Box<dyn std::error::Error + Send + Sync>;
+pub(crate) type OpenError = Box<dyn std::error::Error + Send + Sync>;
 
 /// A class that is being marked. The session reads the class again whenever it has been graded or
 /// scored again.
-pub struct Session {
+pub(crate) struct Session {
     options: Options,
     /// The canonical path of the class directory.
     dir: PathBuf,
-    open: Box<Open>,
+    open: Arc<Open>,
     current: Mutex<Arc<OpenClass>>,
 }
 
@@ -111,7 +111,9 @@ enum Call {
 /// The reason why a call failed. The page drops an edit only if the edit is invalid, and otherwise
 /// sends it again.
 #[derive(Debug, thiserror::Error)]
-enum CallError {
+pub(crate) enum CallError {
+    #[error("the server has no such class; open your link again")]
+    UnknownClass,
     #[error("the request is invalid: {0}")]
     Malformed(#[from] serde_json::Error),
     #[error(
@@ -132,7 +134,7 @@ enum CallError {
 impl CallError {
     /// Returns the message for `marker`. An error about a file may quote that file, so only the
     /// instructor gets the details.
-    fn describe_for(&self, marker: &Marker) -> String {
+    pub(crate) fn describe_for(&self, marker: &Marker) -> String {
         let is_about_files = match self {
             Self::Class(error) => !matches!(error, CohortError::Marking(_)),
             other => other.status().is_server_error(),
@@ -143,11 +145,12 @@ impl CallError {
         self.to_string()
     }
 
-    fn status(&self) -> StatusCode {
+    pub(crate) fn status(&self) -> StatusCode {
         match self {
             Self::Malformed(_) => StatusCode::BAD_REQUEST,
             Self::Class(error) if error.is_invalid_input() => StatusCode::BAD_REQUEST,
             Self::OtherOwner | Self::OutOfOrder => StatusCode::CONFLICT,
+            Self::UnknownClass => StatusCode::NOT_FOUND,
             Self::NotInstructor => StatusCode::FORBIDDEN,
             Self::Reopening(_) | Self::Class(_) => StatusCode::INTERNAL_SERVER_ERROR,
         }
@@ -157,34 +160,33 @@ impl CallError {
 impl Session {
     /// Creates a session for the class that `marking` has opened. The session calls `open` to read
     /// the class again whenever the class has changed.
-    pub fn new(
+    pub(crate) fn new(
         marking: Marking,
-        open: impl Fn() -> Result<Marking, OpenError> + Send + Sync + 'static,
+        open: Arc<Open>,
         options: Options,
     ) -> Result<Self, CohortError> {
         Ok(Self {
             dir: fs_err::canonicalize(&marking.class().dir)?,
-            open: Box::new(open),
+            open,
             current: Mutex::new(Arc::new(OpenClass::new(marking, &options)?)),
             options,
         })
     }
 
-    /// Serves the page until the future is dropped. Needs a tokio runtime.
-    pub async fn serve(self, server: Server) -> io::Result<()> {
-        let dir = self.dir.clone();
-        let handler = move |sender: &Marker, body: &[u8]| match self.answer(sender, body) {
-            Ok(reply) => (StatusCode::OK, reply.to_string()),
-            Err(error) => (error.status(), describe_failure(error.describe_for(sender))),
-        };
-        server.accept(&dir, Box::new(handler)).await
+    /// Returns the row of the class on the first page of its folder.
+    pub(crate) fn summarize(&self) -> Result<Value, CallError> {
+        let class = self.refresh().map_err(CallError::Reopening)?;
+        Ok(overview::summarize(
+            &class.marking,
+            self.options.hides_names,
+        )?)
     }
 
     /// Carries out one API call of the marking page, whose JSON is in `body`, and returns the JSON
     /// of the reply. In a call, `student` is the key by which the page knows a student or team.
     /// Most calls return the *review*: that student's current hand marks and comments. The reply to
     /// a numbered request also has `others`: the students whom other markers have open.
-    fn answer(&self, sender: &Marker, body: &[u8]) -> Result<Value, CallError> {
+    pub(crate) fn answer(&self, sender: &Marker, body: &[u8]) -> Result<Value, CallError> {
         let Body { number, call } = serde_json::from_slice(body)?;
 
         let is_adjustment = matches!(
@@ -280,7 +282,7 @@ impl Session {
     fn refresh(&self) -> Result<Arc<OpenClass>, OpenError> {
         let mut current = self.current.lock().unwrap_or_else(PoisonError::into_inner);
         if current.marking.is_outdated() {
-            let class = OpenClass::new((self.open)()?, &self.options)?;
+            let class = OpenClass::new((self.open)(&self.dir)?, &self.options)?;
             *current = Arc::new(class);
         }
         Ok(Arc::clone(&current))

@@ -14,7 +14,7 @@ use serde::{Deserialize, Serialize};
 
 /// The commands that work on a class. A class stores its course and its rubrics, so these commands
 /// may not need `--course` and `--rubrics`.
-const ON_A_CLASS: [&str; 5] = ["mark", "cohort", "rescore", "history", "similarity"];
+const ON_A_CLASS: [&str; 6] = ["mark", "cohort", "sync", "rescore", "history", "similarity"];
 /// The commands that read no course, or take the course as a positional argument.
 const WITHOUT_COURSE: [&str; 6] = [
     "explain",

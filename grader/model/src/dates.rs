@@ -79,6 +79,16 @@ impl CourseRules {
         }
     }
 
+    /// Gives the assignment `name` the `due` date that it has in Moodle, if the assignment
+    /// [takes that date](Assignment::takes_moodle_due).
+    pub fn set_moodle_due(&mut self, name: &str, due: Timestamp) {
+        for assignment in &mut self.assignments {
+            if assignment.name == name && assignment.takes_moodle_due() {
+                assignment.due = Some(due);
+            }
+        }
+    }
+
     /// Returns the due date of `exercise` in the selected assignment.
     pub fn due(&self, exercise: &ExerciseId) -> Option<Timestamp> {
         let dates = self.dates(self.selected_assignment.as_deref(), exercise);
@@ -191,6 +201,11 @@ impl CourseRules {
 }
 
 impl Assignment {
+    /// Returns whether the assignment has an address in Moodle, and no due date so far.
+    pub fn takes_moodle_due(&self) -> bool {
+        self.moodle.is_some() && self.due.is_none()
+    }
+
     /// Returns whether the assignment is released at `now`. An assignment without a `release` date
     /// is always released.
     pub fn is_released(&self, now: Timestamp) -> bool {

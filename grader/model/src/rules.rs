@@ -109,6 +109,8 @@ pub struct Assignment {
     pub release: Option<Timestamp>,
     /// The due date.
     pub due: Option<Timestamp>,
+    /// The address of the assignment's page in Moodle.
+    pub moodle: Option<String>,
     /// The dates that replace `due`, by the name of a roster's section.
     pub sections: BTreeMap<String, Timestamp>,
     /// The assignment's weight in the total of a term.

@@ -1,4 +1,4 @@
-//! The address of an assignment in Moodle.
+//! The address of a Moodle site, or of an assignment there.
 
 use std::net::IpAddr;
 use std::str::FromStr;
@@ -9,7 +9,7 @@ use ureq::http::Uri;
 /// The path of an assignment's page, below the site.
 const PAGE: &str = "/mod/assign/view.php";
 
-/// The address of an assignment's page, such as
+/// The address of a site, or of an assignment's page such as
 /// `https://moodle.example.org/mod/assign/view.php?id=42`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
@@ -18,8 +18,8 @@ pub struct Address {
     pub(crate) site: String,
     /// The host's name, followed by the port if the address has one.
     pub(crate) authority: String,
-    /// The ID of the course module, which is the page's `id`.
-    pub(crate) module: u64,
+    /// The ID of the course module, which is the page's `id`. `None` for a whole site.
+    pub(crate) module: Option<u64>,
     pub(crate) is_loopback: bool,
 }
 
@@ -39,7 +39,33 @@ pub enum InvalidAddress {
 impl FromStr for Address {
     type Err = InvalidAddress;
 
+    /// Accepts only the page of an assignment.
     fn from_str(text: &str) -> Result<Self, Self::Err> {
+        let address = Self::parse_site_or_page(text)?;
+        if address.is_site() {
+            return Err(InvalidAddress::NoAssignment);
+        }
+        Ok(address)
+    }
+}
+
+impl Address {
+    /// Returns whether this is the address of a whole site.
+    pub fn is_site(&self) -> bool {
+        self.module.is_none()
+    }
+
+    /// Returns the address of the whole site.
+    #[must_use]
+    pub fn to_site(&self) -> Self {
+        Self {
+            module: None,
+            ..self.clone()
+        }
+    }
+
+    /// Parses the address of a site, or of an assignment's page.
+    pub fn parse_site_or_page(text: &str) -> Result<Self, InvalidAddress> {
         let uri: Uri = text.parse().map_err(|_| InvalidAddress::NoAssignment)?;
         let (Some(scheme @ ("http" | "https")), Some(authority), Some(host)) =
             (uri.scheme_str(), uri.authority(), uri.host())
@@ -49,12 +75,16 @@ impl FromStr for Address {
 
         let mut arguments = uri.query().unwrap_or_default().split('&');
         let module = arguments.find_map(|argument| argument.strip_prefix("id=")?.parse().ok());
-        let has_login = authority.as_str().contains('@');
-        let (Some(folder), Some(module), false) =
-            (uri.path().strip_suffix(PAGE), module, has_login)
-        else {
-            return Err(InvalidAddress::NoAssignment);
+        let is_page = uri.query().is_some() || uri.path().contains(".php");
+        let folder = match uri.path().strip_suffix(PAGE) {
+            Some(folder) if module.is_some() => folder,
+            None if !is_page => uri.path().trim_end_matches('/'),
+            _ => return Err(InvalidAddress::NoAssignment),
         };
+        let has_login = authority.as_str().contains('@');
+        if has_login {
+            return Err(InvalidAddress::NoAssignment);
+        }
 
         let ip = host.trim_matches(['[', ']']).parse::<IpAddr>();
         let is_loopback = host == "localhost" || ip.is_ok_and(|ip| ip.is_loopback());
@@ -74,7 +104,10 @@ impl FromStr for Address {
 
 impl std::fmt::Display for Address {
     fn fmt(&self, out: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(out, "{}{PAGE}?id={}", self.site, self.module)
+        match self.module {
+            Some(module) => write!(out, "{}{PAGE}?id={module}", self.site),
+            None => out.write_str(&self.site),
+        }
     }
 }
 
@@ -82,7 +115,7 @@ impl TryFrom<String> for Address {
     type Error = InvalidAddress;
 
     fn try_from(text: String) -> Result<Self, Self::Error> {
-        text.parse()
+        Self::parse_site_or_page(&text)
     }
 }
 
@@ -119,7 +152,7 @@ mod tests {
         ] {
             let address = format!("{start}{PAGE}?{query}").parse::<Address>().ok();
             let parts = address.as_ref().map(|it| (it.site.as_str(), it.module));
-            assert_eq!(parts, site.map(|site| (site, 42)), "{start}");
+            assert_eq!(parts, site.map(|site| (site, Some(42))), "{start}");
         }
     }
 }

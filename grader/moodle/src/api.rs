@@ -18,6 +18,7 @@ struct Lists<T> {
 
 #[derive(Deserialize)]
 struct List<T> {
+    assignmentid: u64,
     #[serde(alias = "submissions", alias = "grades", alias = "userflags")]
     items: Vec<T>,
 }
@@ -46,7 +47,7 @@ impl Client {
         let arguments = Vec::from_iter(course.map(|id| ("courseids[0]", id.to_string())));
         let answer: Answer = self.call("mod_assign_get_assignments", &arguments)?;
         let mut assignments = answer.courses.into_iter().flat_map(|it| it.assignments);
-        Ok(assignments.find(|settings| settings.cmid == self.address.module))
+        Ok(assignments.find(|settings| Some(settings.cmid) == self.address.module))
     }
 
     /// Returns the latest attempts that have changed at or after the time `since`.
@@ -56,6 +57,24 @@ impl Client {
         since: i64,
     ) -> Result<Vec<Submission>, SyncError> {
         self.list("mod_assign_get_submissions", id, Some(since))
+    }
+
+    /// Like [`Self::list_submissions`], with one request for all the assignments `ids`. An assignment
+    /// that is deleted or forbidden is left out.
+    pub(crate) fn list_submissions_of_all(
+        &self,
+        ids: &[u64],
+        since: i64,
+    ) -> Result<BTreeMap<u64, Vec<Submission>>, SyncError> {
+        let names = Vec::from_iter((0..ids.len()).map(|index| format!("assignmentids[{index}]")));
+        let mut arguments = vec![("since", since.to_string())];
+        for (name, id) in names.iter().zip(ids) {
+            arguments.push((name, id.to_string()));
+        }
+
+        let answer: Lists<Submission> = self.call("mod_assign_get_submissions", &arguments)?;
+        let lists = answer.assignments.into_iter();
+        Ok(lists.map(|list| (list.assignmentid, list.items)).collect())
     }
 
     /// Returns the grades of the latest attempts that have changed at or after the time `since`.

@@ -34,29 +34,15 @@ pub struct Connection {
 impl Connection {
     /// Finds the assignment at `address`. Fails if the token cannot be used for that assignment.
     pub fn open(address: Address, token: Token) -> Result<Self, SyncError> {
-        Self::open_with_retries(address, token, |_| false)
-    }
-
-    /// Like [`Self::open`], but starts again for as long as `retries` accepts the error.
-    pub(crate) fn open_with_retries(
-        address: Address,
-        token: Token,
-        mut retries: impl FnMut(&SyncError) -> bool,
-    ) -> Result<Self, SyncError> {
         let client = Client::new(address, token);
-        loop {
-            match read_account_and_settings(&client) {
-                Ok((account, settings)) => {
-                    return Ok(Self {
-                        client,
-                        account,
-                        settings,
-                    });
-                }
-                Err(error) if retries(&error) => {}
-                Err(error) => return Err(error),
-            }
-        }
+        let account = read_account(&client)?;
+        let settings = read_settings(&client, None)?;
+        client.require_teacher(settings.id)?;
+        Ok(Self {
+            client,
+            account,
+            settings,
+        })
     }
 
     /// Reads the assignment's settings again. Fails if they no longer allow grades in points.
@@ -158,13 +144,6 @@ impl Connection {
         let warnings: Vec<Value> = self.client.call(function, &arguments)?;
         Ok(warnings.is_empty())
     }
-}
-
-fn read_account_and_settings(client: &Client) -> Result<(u64, Settings), SyncError> {
-    let account = read_account(client)?;
-    let settings = read_settings(client, None)?;
-    client.require_teacher(settings.id)?;
-    Ok((account, settings))
 }
 
 /// Returns the ID of the token's account. Fails if the token lacks a right that `sync` needs.

@@ -4,7 +4,7 @@
 //! Moodle reports most errors with the status 200, so every answer is examined.
 
 use std::cell::Cell;
-use std::sync::Arc;
+use std::sync::{Arc, LazyLock};
 use std::time::Duration;
 
 use jiff::Timestamp;
@@ -55,7 +55,8 @@ impl Client {
             config = config.proxy(None);
         }
         if address.site.starts_with("https:") {
-            config = config.tls_config(trust_system_certificates());
+            static TLS: LazyLock<TlsConfig> = LazyLock::new(trust_system_certificates);
+            config = config.tls_config(TLS.clone());
         }
 
         Self {
@@ -204,8 +205,8 @@ impl Client {
             },
             "nopermission" | "nopermissions" if subject == LIST_PEOPLE => SyncError::Refused(
                 "the token's account may not grade this assignment; use the token of an account \
-                 with the role \"Non-editing teacher\" in the course. Under separate groups, add \
-                 that account to every group"
+                 with the role \"Non-editing teacher\" in the course. Under separate groups, give \
+                 that role the permission \"Access all groups\""
                     .to_owned(),
             ),
             "sitemaintenance" => SyncError::Unavailable(message),

@@ -44,6 +44,9 @@ pub enum SyncError {
     /// This process cannot grade any more, for example because the class has other checks now.
     #[error("{0}")]
     Grader(String),
+    /// Some classes of a folder failed, and the other classes were served.
+    #[error("{}", .0.iter().map(|(name, error)| format!("{name}: {error}")).collect::<Vec<_>>().join("\nerror: "))]
+    Classes(Vec<(String, SyncError)>),
 }
 
 impl SyncError {
@@ -51,6 +54,7 @@ impl SyncError {
     pub fn is_invalid_input(&self) -> bool {
         match self {
             Self::Refused(_) | Self::InvalidToken { .. } | Self::Damage { .. } => true,
+            Self::Classes(errors) => errors.iter().any(|(_, error)| error.is_invalid_input()),
             Self::Class(error) => error.is_invalid_input(),
             Self::Unavailable(_) | Self::Answer(_) | Self::Grader(_) => false,
         }

@@ -2,32 +2,33 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
+use std::rc::Rc;
 use std::sync::Arc;
 
 use crate::fetch;
 use crate::memory::Memory;
 use crate::snapshot::Snapshot;
-use crate::{Connection, Host, Log, SyncError};
+use crate::{Connection, Host, SyncError};
 use moulinette_cohort::synced;
 use moulinette_cohort::{Class, Stamp, StudentId, Upload};
 use moulinette_course::catalog::Catalog;
 
 mod class_grades;
 mod fetching;
+mod polling;
 mod reading;
 mod recording;
 mod reports;
-mod unattended;
 
 /// The most students or groups that are graded before their reports are sent.
 const BATCH: usize = 16;
 
 /// The exchange between a synced class and its assignment in Moodle.
-pub struct Exchange<'a> {
+pub(crate) struct Exchange<'a> {
     dir: PathBuf,
     moodle: Connection,
-    host: &'a mut dyn Host,
-    log: Log<'a>,
+    host: &'a dyn Host,
+    log: Rc<dyn Fn(&str) + 'a>,
     snapshot: Snapshot,
     /// The number of the class's state after the last round, or `None` if the next round must read
     /// everything, as after a failure.
@@ -35,17 +36,17 @@ pub struct Exchange<'a> {
     /// The owners whose uploads were graded in the last round that graded any.
     served: BTreeSet<String>,
     /// Whether a round grades only one upload of each owner, so that nobody delays the others.
-    takes_turns: bool,
+    pub(crate) takes_turns: bool,
     /// For each owner, the latest attempt whose earlier attempts have been looked for.
     searched: BTreeMap<String, u32>,
     /// The reasons that were logged for holding back each student or group.
     logged: BTreeMap<String, BTreeSet<String>>,
     /// Whether the next update must bring the class page up to date.
-    needs_page: bool,
+    pub(crate) needs_page: bool,
     /// The last fault that held back somebody in this round, and that may pass.
-    fault: Option<SyncError>,
+    pub(crate) fault: Option<SyncError>,
     /// Whether this round found Moodle changed since its lists were read.
-    is_outdated: bool,
+    pub(crate) is_outdated: bool,
 }
 
 /// How much a round asks Moodle.
@@ -71,16 +72,16 @@ struct Round {
 impl<'a> Exchange<'a> {
     /// Prepares the exchange between the synced class in `dir` and the assignment of `moodle`.
     /// Fails if the class belongs to another assignment.
-    pub fn new(
+    pub(crate) fn new(
         dir: &Path,
         moodle: Connection,
-        host: &'a mut dyn Host,
-        log: Log<'a>,
+        host: &'a dyn Host,
+        log: Rc<dyn Fn(&str) + 'a>,
     ) -> Result<Self, SyncError> {
         let mut memory = Memory::open(dir, &moodle.client.address)?;
         memory.sign(dir, moodle.client.sign_address())?;
 
-        Ok(Self {
+        let exchange = Self {
             dir: dir.to_owned(),
             moodle,
             host,
@@ -94,7 +95,32 @@ impl<'a> Exchange<'a> {
             needs_page: false,
             fault: None,
             is_outdated: false,
-        })
+        };
+        if memory.is_unchecked {
+            exchange.check_assignment()?;
+        }
+        Ok(exchange)
+    }
+
+    /// Checks the settings of an assignment that is new to the class, and logs their effects.
+    fn check_assignment(&self) -> Result<(), SyncError> {
+        let _lock = self.lock()?;
+        let catalog = self.follow_due_date(&mut Class::open(&self.dir)?)?;
+        for line in self.moodle.check_for_class(&catalog)? {
+            (self.log)(&format!("note: {line}"));
+        }
+
+        let mut memory = Memory::open(&self.dir, &self.moodle.client.address)?;
+        memory.is_unchecked = false;
+        memory.save(&self.dir)
+    }
+
+    /// Puts Moodle's due date into the state of `class`, and returns the catalog for that state.
+    fn follow_due_date(&self, class: &mut Class) -> Result<Arc<Catalog>, SyncError> {
+        class
+            .state
+            .set_moodle_due(self.moodle.settings.general_due());
+        self.host.catalog(class)
     }
 
     /// Makes one round. A fault that concerns one student is logged, and kept in `self.fault`.

@@ -34,7 +34,7 @@ impl Fetcher<'_> {
         &self,
         owner: &str,
         stored: &[&Stamp],
-        host: &mut dyn Host,
+        host: &dyn Host,
     ) -> Result<Vec<Upload>, SyncError> {
         let member = self.snapshot.members[owner][0];
         let read_record = || Record::read_status(self.moodle, &self.snapshot.grades, member);

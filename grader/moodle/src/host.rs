@@ -6,7 +6,6 @@ use std::time::Duration;
 
 use crate::SyncError;
 use moulinette_cohort::{Class, Upload};
-use moulinette_course::Course;
 use moulinette_course::catalog::Catalog;
 
 /// Receives one line of text for each event.
@@ -14,20 +13,23 @@ pub type Log<'a> = &'a dyn Fn(&str);
 
 /// The course, the grader and the clock of this machine.
 pub trait Host {
-    /// Returns the course with its present rubrics, which a class may not have applied yet.
-    fn course(&self) -> &Course;
+    /// Describes the edits of the course that concern `class`, and that it has not applied yet.
+    fn list_course_edits(&self, class: &Class) -> Vec<String>;
 
-    /// Returns the exercises of `class`, with the rubrics that the class has recorded.
-    fn catalog(&mut self, class: &Class) -> Result<Arc<Catalog>, SyncError>;
+    /// Returns a line for the log if the course has unapplied edits that no earlier call has seen.
+    fn watch_course(&self) -> Option<String>;
+
+    /// Returns the exercises of `class` in its applied course.
+    fn catalog(&self, class: &Class) -> Result<Arc<Catalog>, SyncError>;
 
     /// Grades `uploads`, and stores their results in `class`.
     fn grade(
-        &mut self,
+        &self,
         class: &Class,
         uploads: &[&Upload],
         catalog: &Arc<Catalog>,
     ) -> Result<(), SyncError>;
 
     /// Waits for `duration`. Fails with [`io::ErrorKind::Interrupted`] once the user wants to stop.
-    fn sleep(&mut self, duration: Duration) -> io::Result<()>;
+    fn sleep(&self, duration: Duration) -> io::Result<()>;
 }

@@ -6,7 +6,7 @@
 //!
 //! # Where to start
 //!
-//! Read `exchange.rs`: one *round* of an [`Exchange`] takes these steps.
+//! Read `exchange.rs`: one *round* of an exchange takes these steps.
 //!
 //! | Step | Modules |
 //! |---|---|
@@ -15,7 +15,8 @@
 //! | Grade and record them | the [`Host`], and the crate `moulinette-cohort` |
 //! | Send the reports | `reports`, `feedback`, `record` |
 //!
-//! `unattended.rs` repeats rounds, `grades.rs` sends grades, and `totals.rs` those of a term.
+//! The [`Service`] repeats rounds for all classes of a term, at the times that `schedule.rs` gives.
+//! `grades.rs` sends grades, and `totals.rs` those of a term.
 //! Below all of them, `client.rs` speaks HTTP, and `api.rs` has one function for each call.
 
 mod address;
@@ -31,6 +32,8 @@ mod grades;
 mod host;
 mod memory;
 mod record;
+mod schedule;
+mod service;
 mod settings;
 mod snapshot;
 pub mod testing;
@@ -43,9 +46,9 @@ mod tests;
 pub use address::Address;
 pub use assignment::Connection;
 pub use error::SyncError;
-pub use exchange::Exchange;
 pub use grades::Sending;
 pub use host::{Host, Log};
-pub use memory::{recall_assignment, recall_assignment_beside};
+pub use memory::{read_address, recall_assignment, recall_assignment_beside, write_address};
+pub use service::Service;
 pub use token::Token;
 pub use totals::send_totals;

@@ -1,5 +1,5 @@
 //! The facts that `sync` remembers beside a class or a term: the assignment, and the reports that
-//! it sent.
+//! it sent. For a folder of classes, the address is that of the site which the instructor confirmed.
 //!
 //! The list of reports only saves requests. If a crash loses an entry, the report's name in Moodle
 //! still shows that the report was sent.
@@ -24,6 +24,9 @@ pub(crate) struct Memory {
     /// The signature of the address by the token that was last used.
     #[serde(default)]
     signature: String,
+    /// Whether the assignment's settings have yet to pass the checks of a first run.
+    #[serde(default)]
+    pub(crate) is_unchecked: bool,
     /// The last report of each student.
     pub(crate) reports: BTreeMap<u64, SentReport>,
     /// The name of the work whose grade the instructor has told `sync` to send, for each student.
@@ -57,6 +60,7 @@ impl Memory {
             let memory = Self {
                 address: address.clone(),
                 signature: String::new(),
+                is_unchecked: false,
                 reports: BTreeMap::new(),
                 graded: BTreeMap::new(),
                 first_final_report: None,
@@ -67,7 +71,7 @@ impl Memory {
 
         if memory.address != *address {
             return Err(SyncError::Refused(format!(
-                "`{}` belongs to the assignment at {}; give another directory",
+                "`{}` belongs to {}; give another directory",
                 dir.display(),
                 memory.address
             )));
@@ -87,6 +91,21 @@ impl Memory {
     pub(crate) fn save(&self, dir: &Path) -> Result<(), SyncError> {
         Ok(synced::write_memory(dir, self)?)
     }
+}
+
+/// Returns the address that `dir` is synced with: an assignment, or a site for a folder of classes.
+pub fn read_address(dir: &Path) -> Result<Option<Address>, SyncError> {
+    Ok(synced::read_memory::<Memory>(dir)?.map(|memory| memory.address))
+}
+
+/// Ties `dir`, which must have no uploads, to `address`. Creates `dir` if need be.
+pub fn write_address(dir: &Path, address: &Address) -> Result<(), SyncError> {
+    let _lock = synced::lock(dir, || {})?;
+    let earlier = read_address(dir)?;
+    let mut memory = Memory::open(dir, earlier.as_ref().unwrap_or(address))?;
+    memory.address = address.clone();
+    memory.is_unchecked = true;
+    memory.save(dir)
 }
 
 /// Returns the assignment that the class in `dir` is synced with, if any, and the token for it.

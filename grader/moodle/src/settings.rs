@@ -1,8 +1,11 @@
 //! Interprets the settings of an assignment, and says which of them a class cannot work with.
 
+use jiff::Timestamp;
+
 use crate::SyncError;
 use crate::answers::Settings;
 use moulinette_course::catalog::Catalog;
+use moulinette_model::rules::{Assignment, HiddenResults};
 
 /// The lowest limit on the size of a file that Moodle offers for a course, in bytes.
 const LOWEST_SIZE_LIMIT: u64 = 10_240;
@@ -18,6 +21,18 @@ impl Settings {
         if !self.takes_feedback_files() {
             return Err(refuse(
                 "the assignment takes no reports; enable the feedback type \"Feedback files\"",
+            ));
+        }
+
+        let rules = &catalog.rules;
+        let assignment = rules
+            .selected_assignment
+            .as_deref()
+            .and_then(|name| rules.assignment(name));
+        let lacks_due = self.duedate == 0 && assignment.is_some_and(Assignment::takes_moodle_due);
+        if lacks_due && rules.hidden_results == HiddenResults::AfterDue {
+            return Err(refuse(
+                "the course withholds hidden results until the due date; set a \"Due date\" in Moodle",
             ));
         }
 
@@ -73,6 +88,13 @@ impl Settings {
             "Moodle and the course have different due dates; the later date counts",
         );
         lines
+    }
+
+    /// Returns the due date of students without an extension or an override.
+    pub(crate) fn general_due(&self) -> Option<Timestamp> {
+        Timestamp::from_second(self.duedate)
+            .ok()
+            .filter(|_| self.duedate != 0)
     }
 
     pub(crate) fn takes_feedback_files(&self) -> bool {

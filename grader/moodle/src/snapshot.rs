@@ -33,7 +33,7 @@ pub(crate) struct Snapshot {
     pub(crate) due_dates: BTreeMap<u64, Result<i64, String>>,
     has_groups: bool,
     /// The time from which the next poll lists changes.
-    since: i64,
+    pub(crate) since: i64,
 }
 
 impl Snapshot {
@@ -73,19 +73,29 @@ impl Snapshot {
         let listed = moodle
             .client
             .list_submissions(moodle.settings.id, self.since)?;
-        self.since = asked_at - OVERLAP;
+        self.finish_poll(asked_at);
 
         let mut owners = BTreeSet::new();
         for submission in listed {
-            // The members of a group have entries of their own, which hold nothing.
-            let owner = submission.owner();
-            let is_work = self.has_groups == (submission.userid == 0);
-            if is_work && self.submissions.get(&owner) != Some(&submission) {
+            if self.is_news(&submission) {
+                let owner = submission.owner();
                 self.submissions.insert(owner.clone(), submission);
                 owners.insert(owner);
             }
         }
         Ok(owners)
+    }
+
+    /// Returns whether `submission` is work that the snapshot lacks.
+    pub(crate) fn is_news(&self, submission: &Submission) -> bool {
+        // The members of a group have entries of their own, which hold nothing.
+        let is_work = self.has_groups == (submission.userid == 0);
+        is_work && self.submissions.get(&submission.owner()) != Some(submission)
+    }
+
+    /// Takes note that all changes before the time `asked_at` are known.
+    pub(crate) fn finish_poll(&mut self, asked_at: i64) {
+        self.since = self.since.max(asked_at - OVERLAP);
     }
 
     /// Returns the owner of the work of `user`.

@@ -1,6 +1,7 @@
 //! Runs `sync` against the stand-in, on real class directories. Only the grading is stubbed out.
 
 mod fixture;
+mod folder;
 mod histories;
 mod holds;
 mod release;

@@ -10,7 +10,12 @@ use crate::{Address, SyncError};
 const VARIABLE: &str = "MOULINETTE_MOODLE_TOKEN";
 
 /// A token of Moodle's web services. It has neither `Debug` nor `Display`, so no log can show it.
-pub struct Token(String);
+#[derive(Clone)]
+pub struct Token {
+    secret: String,
+    /// The file that the token was read from, unless it is from the environment.
+    file: Option<PathBuf>,
+}
 
 impl Token {
     /// Reads the token for the site of `address`, from the environment or else from the user's
@@ -41,11 +46,28 @@ impl Token {
 
     /// Returns a digest of the site of `address` that only the holder of this token can compute.
     pub(crate) fn sign(&self, address: &Address) -> String {
-        let key = blake3::derive_key("moulinette: the site of a Moodle token", self.0.as_bytes());
+        let key = blake3::derive_key(
+            "moulinette: the site of a Moodle token",
+            self.secret.as_bytes(),
+        );
         blake3::keyed_hash(&key, address.site.as_bytes()).to_string()
     }
 
-    fn read(path: &Path, address: &Address) -> Result<Self, SyncError> {
+    /// Returns whether a running process can get a new token, as it can from a file.
+    pub(crate) fn is_renewable(&self) -> bool {
+        self.file.is_some()
+    }
+
+    /// Returns the token that this token's file has now, if that is another token.
+    pub(crate) fn find_successor(&self, address: &Address) -> Result<Option<Self>, SyncError> {
+        let Some(file) = &self.file else {
+            return Ok(None);
+        };
+        let token = Self::read(file, address)?;
+        Ok((token.secret != self.secret).then_some(token))
+    }
+
+    pub(crate) fn read(path: &Path, address: &Address) -> Result<Self, SyncError> {
         let metadata = match fs_err::metadata(path) {
             Ok(metadata) => metadata,
             Err(error) if error.kind() == io::ErrorKind::NotFound => {
@@ -66,7 +88,9 @@ impl Token {
         }
 
         let text = fs_err::read_to_string(path).map_err(|it| SyncError::Refused(it.to_string()))?;
-        Self::parse(&text, &format!("`{shown}`"), address)
+        let mut token = Self::parse(&text, &format!("`{shown}`"), address)?;
+        token.file = Some(path.to_owned());
+        Ok(token)
     }
 
     /// Accepts a bare token, or Moodle's whole answer to a request for one. `source` names the
@@ -75,7 +99,10 @@ impl Token {
         let answer: serde_json::Value = serde_json::from_str(text).unwrap_or_default();
         let token = answer["token"].as_str().unwrap_or(text.trim());
         if !token.is_empty() && token.chars().all(|it| it.is_ascii_alphanumeric()) {
-            return Ok(Self(token.to_owned()));
+            return Ok(Self {
+                secret: token.to_owned(),
+                file: None,
+            });
         }
 
         let cause = match answer["error"].as_str() {
@@ -90,12 +117,12 @@ impl Token {
 
     /// Returns the token itself, for the body of a request.
     pub(crate) fn reveal(&self) -> &str {
-        &self.0
+        &self.secret
     }
 
     /// Returns `text`, which came from the network, without the token.
     pub(crate) fn remove_from(&self, text: &str) -> String {
-        text.replace(&self.0, "[token]")
+        text.replace(&self.secret, "[token]")
     }
 }
 

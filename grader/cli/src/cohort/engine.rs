@@ -259,7 +259,7 @@ pub(crate) fn run_task(args: &TaskArgs, common: &Common) -> Result<Exit, CliErro
 
 /// Grades `uploads` on this machine. The uploads that `--regrade` selected come last, because they
 /// must bypass the result cache.
-fn grade_here(
+pub(crate) fn grade_here(
     class: &Class,
     uploads: &[&Upload],
     grader: &mut Grader,

@@ -209,6 +209,11 @@ fn list_dates(
 /// Describes the release and due dates of an exercise, as the text that follows its ID.
 fn describe_dates(rules: &CourseRules, assignment: Option<&str>, id: &ExerciseId) -> String {
     let dates = rules.dates(assignment, id);
+    let named = assignment.and_then(|name| rules.assignment(name));
+    if named.is_some_and(|it| it.takes_moodle_due()) && !rules.late.exercises.contains_key(id) {
+        let release = show_date(rules, &dates.release);
+        return format!("\n    release: {release}\n    due:     as in Moodle");
+    }
     if dates == Dates::default() {
         return " no dates".to_owned();
     }
@@ -399,8 +404,13 @@ fn withholding_warning(rules: &CourseRules) -> Option<String> {
     }
 
     let ids = undated.join(", ");
+    let exception = if rules.assignments.iter().any(|it| it.takes_moodle_due()) {
+        " (only a synced class has Moodle's date)"
+    } else {
+        ""
+    };
     Some(format!(
-        "hidden results are shown at once where there is no due date: {ids}"
+        "hidden results are shown at once where there is no due date{exception}: {ids}"
     ))
 }
 

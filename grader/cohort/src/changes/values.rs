@@ -28,6 +28,9 @@ pub(super) fn of_class(state: &ClassState) -> Values {
     if let Some(name) = &state.assignment {
         values.insert("assignment".to_owned(), name.clone());
     }
+    if let Some((_, due)) = state.rubrics.moodle_due() {
+        values.insert("due date in Moodle".to_owned(), due.to_string());
+    }
     for (id, digest) in &settings.exercises {
         values.insert(format!("{CHECKS}{id}"), digest.clone());
     }

@@ -67,7 +67,9 @@ impl Update {
         let is_page_due =
             news.needs_page || changes_since_page * STUDENTS_PER_CHANGE >= marks.len();
 
-        if is_interrupted || (changes_since_page > 0 && is_page_due) {
+        // Moodle's due date is recorded with the rubrics, and concerns everybody.
+        let has_new_due = saved.rubrics != self.class.state.rubrics;
+        if is_interrupted || has_new_due || (changes_since_page > 0 && is_page_due) {
             self.record(catalog, COMMAND, |_| Ok(()))?;
             return self.publish_all(catalog);
         }

@@ -126,6 +126,8 @@ struct AssignmentTable {
     release: Option<DateValue>,
     /// The due date.
     due: Option<DateValue>,
+    /// The address of the assignment's page in Moodle, for `sync`. Without `due`, Moodle's date counts.
+    moodle: Option<String>,
     /// The dates that replace `due`, by the `section` of the roster.
     #[serde(default)]
     sections: BTreeMap<String, DateValue>,

@@ -8,8 +8,10 @@ import { openLink } from "./link.js";
 import { openNeighbour, openNextUnmarked, start } from "./navigation.js";
 import { flush } from "./outbox.js";
 import "./refresh.js";
+import { ROOT } from "./storage.js";
 import "./typeahead.js";
 
+byId("all-classes").hidden = ROOT === location.pathname;
 byId("previous").addEventListener("click", () => openNeighbour(-1));
 byId("next").addEventListener("click", () => openNeighbour(1));
 byId("next-unmarked").addEventListener("click", openNextUnmarked);

@@ -2,11 +2,14 @@
 //
 // One host can serve several classes at different paths, so the path is part of each key.
 
-const keyOf = (name) => `${location.pathname} ${name}`;
+/** The path of the server's first page. The classes of a folder are below it, and share the token. */
+export const ROOT = location.pathname.replace(/\/-\/[^/]+\/$/, "/");
 
-/** Returns the value that was stored under `name`, or null. */
-export function load(name) {
-  return JSON.parse(sessionStorage.getItem(keyOf(name)));
+const keyOf = (name, path = location.pathname) => `${name === "token" ? ROOT : path} ${name}`;
+
+/** Returns the value that this page, or the page at `path`, has stored under `name`, or null. */
+export function load(name, path) {
+  return JSON.parse(sessionStorage.getItem(keyOf(name, path)));
 }
 
 /** Stores `value` as JSON. If the storage is full, the page works on with the value in memory. */

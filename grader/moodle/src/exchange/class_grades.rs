@@ -17,7 +17,7 @@ impl Exchange<'_> {
     ///
     /// Fails if the instructor has edits that are not in the marks. A fault that concerns one
     /// student is returned once all other students have their grades.
-    pub fn send_grades(&mut self, sending: &Sending) -> Result<(), SyncError> {
+    pub(crate) fn send_grades(&mut self, sending: &Sending) -> Result<(), SyncError> {
         let _lock = self.lock()?;
         self.needs_page = true;
         let mut round = self.work(None)?;
@@ -39,6 +39,22 @@ impl Exchange<'_> {
         }
     }
 
+    /// Returns whether the assignment may still be running, and says so in the log. A command for
+    /// the whole term must not publish the final reports of such an assignment.
+    pub(crate) fn postpone_grades(&self) -> Result<bool, SyncError> {
+        let catalog = self.follow_due_date(&mut Class::open(&self.dir)?)?;
+        let due = list_due_dates(&catalog)
+            .into_iter()
+            .fold(self.moodle.settings.duedate, i64::max);
+        let reason = match due {
+            0 => "there is no due date; to send them, name this class with `--assignment`",
+            _ if due >= self.moodle.client.time() => "the work is not due yet",
+            _ => return Ok(false),
+        };
+        (self.log)(&format!("no grades, since {reason}"));
+        Ok(true)
+    }
+
     /// Fails if the marks of `class` do not reflect an edit of the class's files, or of the course's
     /// rubrics.
     fn require_applied_edits(&self, class: &Class) -> Result<(), SyncError> {
@@ -49,9 +65,9 @@ impl Exchange<'_> {
                 "your edits of `{file}` are not in the marks; run `{rescore}` first"
             )));
         }
-        if let Some(setting) = class.unapplied_settings(self.host.course()).first() {
+        if let Some(setting) = self.host.list_course_edits(class).first() {
             return Err(SyncError::Refused(format!(
-                "the marks do not reflect your edit `{setting}`; run `{rescore}` first"
+                "the marks do not reflect your edit of the course ({setting}); run `{rescore}` first"
             )));
         }
         Ok(())
@@ -74,7 +90,7 @@ impl Exchange<'_> {
             moodle: &mut self.moodle,
             snapshot: &mut self.snapshot,
             dir: &self.dir,
-            log: self.log,
+            log: &*self.log,
             sending,
             participants: &participants,
             rows: rows.iter().map(|(user, row)| (*user, row)).collect(),

@@ -11,6 +11,7 @@ impl Exchange<'_> {
     pub(super) fn read_everything(&mut self, round: &mut Round) -> Result<(), SyncError> {
         round.depth = Depth::Everything;
         self.snapshot = Snapshot::read(&mut self.moodle)?;
+        round.catalog = self.follow_due_date(&mut round.class)?;
         self.moodle.settings.check_for_class(&round.catalog)?;
 
         self.snapshot.read_gradebook(&self.moodle);

@@ -130,7 +130,10 @@ impl Exchange<'_> {
         // The class is locked only now, so other commands can change it during a grading.
         let on_wait = || (self.log)("waiting for another run that uses the class");
         let mut update = Update::begin(&self.dir, on_wait)?;
-        round.catalog = self.host.catalog(&update.class)?;
+        round.catalog = self.follow_due_date(&mut update.class)?;
+
+        // Another command may have applied other checks, which the new uploads have not met.
+        self.is_outdated |= update.class.state.revision != round.class.state.revision;
 
         let uploads = update.class.state.uploads.iter().chain(&round.fetched);
         let participants = self.describe_participants(round, uploads);

@@ -6,11 +6,11 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::thread;
 
 use jiff::Timestamp;
-use serde_json::json;
+use serde_json::{Value, json};
 
 use super::form::{Form, parse_form};
 use super::services::{Services, error};
-use super::site::{Site, TOKEN};
+use super::site::{Files, Site, TOKEN};
 
 /// The way in which one request fails.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -32,16 +32,24 @@ pub enum Fault {
 /// Gets the name of each request before it is served. May change the site, and may fail the request.
 pub type Intercept = Box<dyn FnMut(&mut Site, &str) -> Option<Fault> + Send>;
 
-/// A running stand-in, which stops when it is dropped.
+/// One assignment on a running stand-in. The stand-in stops when its last assignment is dropped.
 pub struct StandIn {
     shared: Arc<Shared>,
-    socket: SocketAddr,
+    assignment: Arc<Assignment>,
+    index: usize,
+}
+
+struct Assignment {
+    site: Mutex<Site>,
+    intercept: Mutex<Option<Intercept>>,
 }
 
 struct Shared {
-    site: Mutex<Site>,
-    intercept: Mutex<Option<Intercept>>,
-    base: String,
+    assignments: Mutex<Vec<Arc<Assignment>>>,
+    drafts: Mutex<Vec<Files>>,
+    /// The index of the assignment that was last named, which also gets the requests that name none.
+    current: Mutex<usize>,
+    socket: SocketAddr,
 }
 
 struct Request {
@@ -56,9 +64,10 @@ impl StandIn {
         let listener = TcpListener::bind("127.0.0.1:0").expect("loopback has a free port");
         let socket = listener.local_addr().expect("the listener has an address");
         let shared = Arc::new(Shared {
-            site: Mutex::new(site),
-            intercept: Mutex::new(None),
-            base: format!("http://{socket}"),
+            assignments: Mutex::default(),
+            drafts: Mutex::default(),
+            current: Mutex::default(),
+            socket,
         });
 
         let weak = Arc::downgrade(&shared);
@@ -77,32 +86,92 @@ impl StandIn {
                 });
             }
         });
-        Self { shared, socket }
+        Self::add_to(shared, site)
+    }
+
+    /// Adds another assignment to the same course. All assignments share the clock.
+    #[must_use]
+    pub fn add(&self, site: Site) -> Self {
+        Self::add_to(Arc::clone(&self.shared), site)
+    }
+
+    fn add_to(shared: Arc<Shared>, mut site: Site) -> Self {
+        let index = lock(&shared.assignments).len();
+        site.index = index;
+        let assignment = Arc::new(Assignment {
+            site: Mutex::new(site),
+            intercept: Mutex::default(),
+        });
+        lock(&shared.assignments).push(Arc::clone(&assignment));
+        Self {
+            shared,
+            assignment,
+            index,
+        }
+    }
+
+    /// Returns the address of the whole site.
+    pub fn base(&self) -> String {
+        format!("http://{}", self.shared.socket)
     }
 
     /// Returns the address of the assignment's page.
     pub fn address(&self) -> String {
-        format!("{}/mod/assign/view.php?id=42", self.shared.base)
+        format!("{}/mod/assign/view.php?id={}", self.base(), 42 + self.index)
     }
 
     pub fn site(&self) -> MutexGuard<'_, Site> {
-        lock(&self.shared.site)
+        lock(&self.assignment.site)
     }
 
     pub fn intercept(&self, intercept: Option<Intercept>) {
-        *lock(&self.shared.intercept) = intercept;
+        *lock(&self.assignment.intercept) = intercept;
     }
 }
 
-impl Drop for StandIn {
+impl Drop for Shared {
     fn drop(&mut self) {
-        // Let go of the site, and wake the listener so that it notices.
-        self.shared = Arc::new(Shared {
-            site: Mutex::default(),
-            intercept: Mutex::default(),
-            base: String::new(),
-        });
+        // Wake the listener, so that it ends.
         drop(TcpStream::connect(self.socket));
+    }
+}
+
+impl Request {
+    /// Returns the ID of the assignment and the rest of the path, if this is a download.
+    fn download_path(&self) -> Option<(&str, &str)> {
+        self.path
+            .strip_prefix("/webservice/pluginfile.php/")?
+            .split_once('/')
+    }
+
+    fn names(&self, site: &Site) -> bool {
+        let id = site.id().to_string();
+        let mut arguments = self.form.iter();
+        arguments.any(|(name, value)| name.starts_with("assign") && *value == id)
+            || self.download_path().is_some_and(|(named, _)| named == id)
+    }
+}
+
+fn align_clocks(sites: &mut [MutexGuard<'_, Site>]) {
+    let now = sites.iter().map(|site| site.now).max().unwrap_or(0);
+    for site in sites {
+        site.now = now;
+    }
+}
+
+/// Adds the lists of `answer`, which is about one assignment, to those of `all`.
+fn merge(all: &mut Value, answer: &Value) {
+    let students = answer["usergrades"].as_array().map_or(0, Vec::len);
+    let mut paths =
+        Vec::from(["/courses/0/assignments", "/assignments", "/warnings"].map(String::from));
+    paths.extend((0..students).map(|index| format!("/usergrades/{index}/gradeitems")));
+
+    for path in paths {
+        if let Some(Value::Array(list)) = all.pointer_mut(&path)
+            && let Some(Value::Array(more)) = answer.pointer(&path)
+        {
+            list.extend_from_slice(more);
+        }
     }
 }
 
@@ -120,17 +189,27 @@ impl Shared {
             None => "download",
         };
 
-        let mut site = lock(&self.site);
-        site.requests.push(name.to_owned());
-        let fault = lock(&self.intercept)
+        let assignments = lock(&self.assignments);
+        let mut sites = Vec::from_iter(assignments.iter().map(|it| lock(&it.site)));
+        let mut current = lock(&self.current);
+        *current = sites
+            .iter()
+            .position(|site| request.names(site))
+            .unwrap_or(*current);
+        sites.swap(0, *current);
+
+        align_clocks(&mut sites);
+        sites[0].requests.push(name.to_owned());
+        let fault = lock(&assignments[*current].intercept)
             .as_mut()
-            .and_then(|it| it(&mut site, name));
+            .and_then(|it| it(&mut sites[0], name));
+        align_clocks(&mut sites);
 
         let (status, mut body) = match fault {
             Some(Fault::Maintenance) => ("200 OK", error("sitemaintenance").to_string().into()),
             Some(Fault::Overloaded) => ("503 Unavailable", b"<html>Later</html>".to_vec()),
             Some(Fault::Redirect) => ("307 Moved\r\nLocation: http://127.0.0.1:1/", Vec::new()),
-            _ => self.answer(&mut site, name, request),
+            _ => self.answer(&mut sites, request),
         };
         match fault {
             Some(Fault::NoAnswer) => return Err(io::ErrorKind::ConnectionAborted.into()),
@@ -139,7 +218,7 @@ impl Shared {
             _ => {}
         }
 
-        let date = Timestamp::from_second(site.now).map_err(io::Error::other)?;
+        let date = Timestamp::from_second(sites[0].now).map_err(io::Error::other)?;
         let head = format!(
             "HTTP/1.1 {status}\r\nDate: {}\r\nContent-Length: {}\r\n\r\n",
             date.strftime("%a, %d %b %Y %H:%M:%S GMT"),
@@ -148,7 +227,13 @@ impl Shared {
         stream.write_all(&[head.as_bytes(), &body].concat())
     }
 
-    fn answer(&self, site: &mut Site, name: &str, request: &Request) -> (&'static str, Vec<u8>) {
+    /// Answers `request`, which is for the first of the `sites`.
+    fn answer(
+        &self,
+        sites: &mut [MutexGuard<'_, Site>],
+        request: &Request,
+    ) -> (&'static str, Vec<u8>) {
+        let site = &mut *sites[0];
         let form = &request.form;
         let token = form.get("wstoken").or(form.get("token"));
         if site.is_token_expired || token.is_none_or(|token| token != TOKEN) {
@@ -168,23 +253,56 @@ impl Shared {
             );
         }
 
-        let base = &self.base;
-        let mut services = Services { site, base, form };
-        let answer = match (
-            &request.file,
-            request.path.strip_prefix("/webservice/pluginfile.php/"),
-        ) {
+        let base = &format!("http://{}", self.socket);
+        let drafts = &mut lock(&self.drafts);
+        let mut services = Services {
+            site,
+            drafts,
+            base,
+            form,
+        };
+        let answer = match (&request.file, request.download_path()) {
             (Some((name, contents)), _) => services.upload(name, contents),
-            (None, Some(path)) => {
+            (None, Some((_, path))) => {
                 return match services.download(path) {
                     Some(contents) => ("200 OK", contents),
                     None => ("404 Not Found", Vec::new()),
                 };
             }
-            (None, None) => services.call(name),
+            (None, None) => call_all(sites, drafts, base, request),
         };
         ("200 OK", answer.to_string().into())
     }
+}
+
+/// Calls a web service for the assignments that `request` names, or else for all assignments.
+fn call_all(
+    sites: &mut [MutexGuard<'_, Site>],
+    drafts: &mut Vec<Files>,
+    base: &str,
+    request: &Request,
+) -> Value {
+    let form = &request.form;
+    let is_for_course = !sites.iter().any(|site| request.names(site));
+
+    let mut all = None;
+    for site in sites {
+        if site.is_deleted || !(is_for_course || request.names(site)) {
+            continue;
+        }
+        let answer = Services {
+            site,
+            drafts,
+            base,
+            form,
+        }
+        .call(&form["wsfunction"]);
+        match &mut all {
+            Some(all) => merge(all, &answer),
+            None => all = Some(answer),
+        }
+    }
+    all.unwrap_or_else(|| json!({"assignments": [], "warnings": [{"warningcode": "1"}]}))
 }
 
 fn read_request(reader: &mut impl BufRead) -> io::Result<Request> {

@@ -19,6 +19,8 @@ pub(super) fn error(code: &str) -> Value {
 /// Answers the requests to a site whose address is `base`.
 pub(super) struct Services<'a> {
     pub(super) site: &'a mut Site,
+    /// The draft areas, which all assignments share.
+    pub(super) drafts: &'a mut Vec<Files>,
     pub(super) base: &'a str,
     pub(super) form: &'a Form,
 }
@@ -66,7 +68,7 @@ impl Services<'_> {
             json!({"subtype": subtype, "plugin": plugin, "name": "enabled", "value": value})
         };
         let assignment = json!({
-            "id": 7, "cmid": 42, "course": 2, "name": "Example", "grade": site.maximum,
+            "id": site.id(), "cmid": 42 + site.index, "course": 2, "name": "Example", "grade": site.maximum,
             "gradepenalty": u8::from(site.has_penalty), "duedate": site.due, "cutoffdate": site.cutoff,
             "submissiondrafts": u8::from(site.has_drafts), "sendstudentnotifications": 0,
             "teamsubmission": u8::from(site.has_groups), "blindmarking": u8::from(site.is_blind),
@@ -94,7 +96,7 @@ impl Services<'_> {
             let encoded: String = path.bytes().map(|byte| format!("%{byte:02X}")).collect();
             listed.push(json!({
                 "filename": name, "filepath": format!("{folder}/"), "filesize": contents.len(),
-                "fileurl": format!("{}/webservice/pluginfile.php/{area}/{encoded}", self.base),
+                "fileurl": format!("{}/webservice/pluginfile.php/{}/{area}/{encoded}", self.base, self.site.id()),
                 "timemodified": time,
             }));
         }
@@ -142,12 +144,12 @@ impl Services<'_> {
     }
 
     /// Returns a list under the key `name`. An empty list of grades or flags is only a warning.
-    fn list(name: &str, items: Vec<Value>) -> Value {
+    fn list(&self, name: &str, items: Vec<Value>) -> Value {
         if !items.is_empty() {
-            return json!({"assignments": [{"assignmentid": 7, name: items}], "warnings": []});
+            return json!({"assignments": [{"assignmentid": self.site.id(), name: items}], "warnings": []});
         }
         let lists = match name {
-            "submissions" => json!([{"assignmentid": 7, name: []}]),
+            "submissions" => json!([{"assignmentid": self.site.id(), name: []}]),
             _ => json!([]),
         };
         json!({"assignments": lists, "warnings": [{"warningcode": "3"}]})
@@ -178,7 +180,7 @@ impl Services<'_> {
                 }
             }
         }
-        Self::list("submissions", items)
+        self.list("submissions", items)
     }
 
     fn grades(&self) -> Value {
@@ -189,7 +191,7 @@ impl Services<'_> {
                 items.push(self.describe_grade(user, attempt));
             }
         }
-        Self::list("grades", items)
+        self.list("grades", items)
     }
 
     fn flags(&self) -> Value {
@@ -202,7 +204,7 @@ impl Services<'_> {
                 }));
             }
         }
-        Self::list("userflags", items)
+        self.list("userflags", items)
     }
 
     fn participants(&mut self) -> Value {
@@ -326,14 +328,15 @@ impl Services<'_> {
                     )
                 });
                 let item = json!({
-                    "itemmodule": "assign", "iteminstance": 7, "itemnumber": 0,
+                    "itemmodule": "assign", "iteminstance": self.site.id(), "itemnumber": 0,
                     "graderaw": user.gradebook, "gradeishidden": user.is_hidden,
                     "gradeislocked": self.site.is_column_locked,
                     "gradeisoverridden": user.is_overridden,
                     "gradedategraded": user.overridden_at, "status": status,
                     "percentageformatted": percentage,
                 });
-                let total = json!({"itemmodule": null, "iteminstance": 7, "itemnumber": null});
+                let total =
+                    json!({"itemmodule": null, "iteminstance": self.site.id(), "itemnumber": null});
                 rows.push(json!({"userid": id, "gradeitems": [total, item]}));
             }
         }
@@ -375,7 +378,7 @@ impl Services<'_> {
     /// Returns the files of the draft area `item`. Moodle silently drops those that are too large.
     fn take_draft(&self, item: &str) -> Files {
         let number: usize = item.parse().expect("an ID");
-        let mut files = self.site.drafts[number - 1].clone();
+        let mut files = self.drafts[number - 1].clone();
         files.retain(|_, (_, contents)| contents.len() <= MAX_FILE_SIZE);
         files
     }
@@ -457,13 +460,13 @@ impl Services<'_> {
     pub(super) fn upload(&mut self, name: &str, contents: &[u8]) -> Value {
         let mut item = self.number("itemid").unsigned_abs() as usize;
         if item == 0 {
-            self.site.drafts.push(Files::new());
-            item = self.site.drafts.len();
+            self.drafts.push(Files::new());
+            item = self.drafts.len();
         }
 
         let folder = &self.form["filepath"];
         let file = (self.site.now, contents.to_vec());
-        match self.site.drafts[item - 1].insert(format!("{folder}{name}"), file) {
+        match self.drafts[item - 1].insert(format!("{folder}{name}"), file) {
             Some(_) => {
                 json!([{"filename": name, "errortype": "filenameexist", "error": "It exists"}])
             }

@@ -17,10 +17,13 @@ pub const MAX_FILE_SIZE: usize = 1 << 20;
 /// The time and the contents of each file, by its path from `/`.
 pub type Files = BTreeMap<String, (i64, Vec<u8>)>;
 
-/// A course with one assignment. Times are in seconds since 1970, and 0 means none.
+/// One assignment with its students. Times are in seconds since 1970, and 0 means none.
 #[derive(Debug, Clone, Default)]
 pub struct Site {
     pub now: i64,
+    /// The position of the assignment among those of its stand-in.
+    pub(super) index: usize,
+    pub is_deleted: bool,
     pub maximum: f64,
     /// The number of decimals with which grades are shown, also in the grading form.
     pub decimals: usize,
@@ -53,7 +56,6 @@ pub struct Site {
     pub(super) submissions: Vec<Submission>,
     /// The grades and the feedback, by user and attempt.
     pub grades: BTreeMap<(u64, u32), GradeRow>,
-    pub(super) drafts: Vec<Files>,
     /// The entries of teachers, by user and attempt. The services never change this field.
     pub entered: BTreeMap<(u64, u32), Entered>,
     /// The last grade from the services, as a fraction of the maximum, by user and attempt.
@@ -126,6 +128,11 @@ pub(super) struct Grading {
 }
 
 impl Site {
+    /// Returns Moodle's ID of the assignment.
+    pub(super) fn id(&self) -> usize {
+        7 + self.index
+    }
+
     /// Returns a site with `count` students, whose IDs start at 11. The work is out of 20.
     pub fn new(count: u64) -> Self {
         Self {

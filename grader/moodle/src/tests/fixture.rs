@@ -3,6 +3,7 @@
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
+use std::rc::Rc;
 use std::sync::{Arc, LazyLock};
 use std::time::Duration;
 use std::{fs, io};
@@ -10,11 +11,11 @@ use std::{fs, io};
 use tempfile::TempDir;
 
 use crate::testing::{Site, StandIn, TOKEN};
-use crate::{Connection, Exchange, Host, Sending, SyncError, Token};
+use crate::{Address, Connection, Host, Sending, Service, SyncError, Token};
 use moulinette_cohort::export::Withheld;
 use moulinette_cohort::{Class, Record, Settings, Term, Update, Upload};
 use moulinette_course::Course;
-use moulinette_course::catalog::{Catalog, Package};
+use moulinette_course::catalog::{Catalog, Package, read_rules};
 use moulinette_course::listing::{Listed, Listing, TargetKind};
 use moulinette_engine::grade::{ExerciseRun, Grading};
 use moulinette_model::check::CheckInfo;
@@ -75,7 +76,7 @@ static COURSE: LazyLock<Course> = LazyLock::new(|| {
 });
 
 /// The course's catalog, in which one test is secret and another has become a hidden check.
-pub static CATALOG: LazyLock<Arc<Catalog>> = LazyLock::new(|| {
+static CATALOG: LazyLock<Arc<Catalog>> = LazyLock::new(|| {
     let mut catalog = Catalog::read(&COURSE, &[]).unwrap();
     let package = catalog.packages.values_mut().next().unwrap();
     let criterion = moulinette_score::testing::criterion("all", 100.0, &CHECKS);
@@ -86,6 +87,24 @@ pub static CATALOG: LazyLock<Arc<Catalog>> = LazyLock::new(|| {
     package.checks[2].is_secret = true;
     Arc::new(catalog)
 });
+
+/// A file of the exercise. An odd number in that file inverts the verdict of `spec/a`.
+const VERSION_FILE: &str = "exercises/ex/version.txt";
+
+fn read_version(course: &Course) -> u8 {
+    course
+        .text(VERSION_FILE)
+        .map_or(0, |it| it.parse().unwrap())
+}
+
+/// Returns [`CATALOG`] with the rules of `course`, and with its version as the key of the checks.
+fn read_catalog(course: &Course, assignment: Option<String>) -> Catalog {
+    let mut catalog = Catalog::clone(&CATALOG);
+    catalog.rules = read_rules(course).unwrap();
+    catalog.rules.selected_assignment = assignment;
+    catalog.packages.values_mut().next().unwrap().key = read_version(course).to_string();
+    catalog
+}
 
 pub fn write(path: &Path, text: &str) {
     fs::create_dir_all(path.parent().unwrap()).unwrap();
@@ -99,9 +118,12 @@ pub fn upload(site: &mut Site, user: u64, id: u32, passes: u8) {
     site.upload(user, &[("ex/src/lib.rs", &source)]);
 }
 
-/// A working directory with a synced class in `class`.
+/// A working directory with a synced class in `class`, or with one week of the folder `class`.
 pub struct Fixture {
-    root: TempDir,
+    root: Rc<TempDir>,
+    /// The course as its files are now.
+    course: Rc<RefCell<Course>>,
+    week: Option<String>,
     pub moodle: StandIn,
     pub log: RefCell<Vec<String>>,
 }
@@ -115,35 +137,77 @@ pub struct Stub<'a> {
     pub on_grade: Box<dyn FnMut() -> io::Result<()> + 'a>,
     /// Runs before each wait between rounds, and may end the run.
     pub on_wait: Box<dyn FnMut() -> bool + 'a>,
+    /// Whether the run is for all weeks of the folder.
+    pub serves_folder: bool,
     is_stopped: bool,
 }
 
 impl Fixture {
-    pub fn new(mut site: Site) -> Self {
-        site.due = DUE;
+    pub fn new(site: Site) -> Self {
+        Self::start(site, None)
+    }
 
+    /// Starts a folder with the class `week-1`.
+    pub fn first_week(site: Site) -> Self {
+        Self::start(site, Some("week-1".to_owned()))
+    }
+
+    fn start(site: Site, week: Option<String>) -> Self {
         // Syncing costs nothing in memory.
         let root = tempfile::tempdir_in("/dev/shm").or_else(|_| tempfile::tempdir());
         let fixture = Self {
-            root: root.unwrap(),
+            root: Rc::new(root.unwrap()),
+            course: Rc::new(RefCell::new(COURSE.clone())),
+            week,
             moodle: StandIn::start(site),
             log: RefCell::default(),
         };
+        fixture.create_class()
+    }
 
-        let mut settings = Settings::default();
-        for (id, package) in &CATALOG.packages {
-            settings.exercises.insert(id.clone(), package.key.clone());
+    /// Adds a week to Moodle, to the course and to the folder.
+    pub fn add_week(&self, number: usize, site: Site) -> Self {
+        let fixture = Self {
+            root: Rc::clone(&self.root),
+            course: Rc::clone(&self.course),
+            week: Some(format!("week-{number}")),
+            moodle: self.moodle.add(site),
+            log: RefCell::default(),
+        };
+        fixture.create_class()
+    }
+
+    fn create_class(self) -> Self {
+        self.moodle.site().due = DUE;
+        if let Some(week) = &self.week {
+            let address = self.moodle.address();
+            let table = format!(
+                "[[assignment]]\nname = '{week}'\nexercises = ['ex']\nmoodle = '{address}'\n"
+            );
+            self.edit_rules(|text| text.replace("due = 2027-01-16T08:00:00Z\n", "") + &table);
+            crate::write_address(&self.dir(), &address.parse().unwrap()).unwrap();
         }
-        let mut update = Update::begin(&fixture.dir(), || {}).unwrap();
-        update.set_settings(settings).unwrap();
-        update.class.state.start_syncing();
-        update.prepare(&COURSE, &CATALOG).unwrap();
-        update.finish(&CATALOG, "sync", |_| Ok(())).unwrap();
-        fixture
+        self.apply_edits("sync");
+        self
+    }
+
+    pub fn edit_rules(&self, edit: impl FnOnce(&str) -> String) {
+        let mut course = self.course.borrow_mut();
+        let text = edit(&course.text("rubrics/course.toml").unwrap());
+        course.insert("rubrics/course.toml".to_owned(), text);
+    }
+
+    /// Edits `spec/a` so that it gives the opposite verdicts.
+    pub fn correct_test(&self) {
+        let mut course = self.course.borrow_mut();
+        let version = read_version(&course) + 1;
+        course.insert(VERSION_FILE.to_owned(), version.to_string());
     }
 
     pub fn dir(&self) -> PathBuf {
-        self.path("class")
+        let mut dir = self.path("class");
+        dir.extend(&self.week);
+        dir
     }
 
     pub fn path(&self, relative: &str) -> PathBuf {
@@ -162,6 +226,7 @@ impl Fixture {
             graded: Vec::new(),
             on_grade: Box::new(|| Ok(())),
             on_wait: Box::new(|| true),
+            serves_folder: false,
             is_stopped: false,
         }
     }
@@ -170,15 +235,19 @@ impl Fixture {
     pub fn run(
         &self,
         stub: &mut Stub<'_>,
-        command: impl FnOnce(&mut Exchange<'_>) -> Result<(), SyncError>,
+        command: impl FnOnce(&mut Service<'_>) -> Result<(), SyncError>,
     ) -> Result<(), SyncError> {
+        let (dir, address) = match stub.serves_folder {
+            true => (self.path("class"), self.moodle.base()),
+            false => (self.dir(), self.moodle.address()),
+        };
+        let address = Address::parse_site_or_page(&address).unwrap();
+        let token = Token::read(&self.path("token"), &address)
+            .or_else(|_| Token::parse(TOKEN, "the test", &address))?;
+
         let log = |line: &str| self.log.borrow_mut().push(line.to_owned());
-        command(&mut Exchange::new(
-            &self.dir(),
-            self.connect()?,
-            stub,
-            &log,
-        )?)
+        let host = RefCell::new(stub);
+        command(&mut Service::new(&dir, address, token, &host, &log)?)
     }
 
     #[track_caller]
@@ -221,15 +290,44 @@ impl Fixture {
     }
 
     pub fn rescore(&self) {
+        self.apply_edits("rescore");
+    }
+
+    /// Applies the present course to the class, which may be new.
+    fn apply_edits(&self, command: &str) {
         let mut update = Update::begin(&self.dir(), || {}).unwrap();
         update.confirmed = true;
-        update.prepare(&COURSE, &CATALOG).unwrap();
-        update.finish(&CATALOG, "rescore", |_| Ok(())).unwrap();
+        if update.existing().is_none() {
+            update.class.state.start_syncing();
+        }
+        let course = update
+            .apply_rubrics(self.course.borrow().clone(), &[])
+            .unwrap();
+        let catalog = read_catalog(&course, self.week.clone());
+
+        let mut settings = Settings::default();
+        for (id, package) in &catalog.packages {
+            settings.exercises.insert(id.clone(), package.key.clone());
+        }
+        if settings != update.class.state.settings {
+            update.set_settings(settings).unwrap();
+            self.stub()
+                .grade(&update.class, &update.class.uploads(), &catalog)
+                .unwrap();
+        }
+
+        update.prepare(&course, &catalog).unwrap();
+        update
+            .class
+            .apply_course(&course, &self.path("cache"))
+            .unwrap();
+        update.finish(&catalog, command, |_| Ok(())).unwrap();
     }
 
     pub fn term(&self) -> Term {
-        let read = |_: &Course, _: &[_]| Ok(Catalog::clone(&CATALOG));
-        Term::open(&[self.dir()], &COURSE, &COURSE, &read).unwrap()
+        let read = |course: &Course, _: &[_]| Ok(read_catalog(course, None));
+        let course = self.course.borrow();
+        Term::open(&[self.dir()], &course, &course, &read).unwrap()
     }
 
     /// Returns each student's total for a term of this class alone.
@@ -243,7 +341,7 @@ impl Fixture {
 
     /// Returns the cells of one column of `grades.csv`.
     pub fn column(&self, name: &str) -> Vec<String> {
-        let mut reader = csv::Reader::from_path(self.path("class/grades.csv")).unwrap();
+        let mut reader = csv::Reader::from_path(self.dir().join("grades.csv")).unwrap();
         let lines = reader.deserialize::<BTreeMap<String, String>>();
         lines.map(|line| line.unwrap()[name].clone()).collect()
     }
@@ -282,21 +380,45 @@ impl Fixture {
     }
 }
 
-impl Host for Stub<'_> {
-    fn course(&self) -> &Course {
-        &COURSE
+impl Host for RefCell<&mut Stub<'_>> {
+    fn list_course_edits(&self, class: &Class) -> Vec<String> {
+        class.list_course_edits(&self.borrow().fixture.course.borrow())
     }
 
-    fn catalog(&mut self, _: &Class) -> Result<Arc<Catalog>, SyncError> {
-        Ok(Arc::clone(&CATALOG))
+    fn watch_course(&self) -> Option<String> {
+        None
     }
 
+    fn catalog(&self, class: &Class) -> Result<Arc<Catalog>, SyncError> {
+        let course = class.read_applied_course(&self.borrow().fixture.path("cache"))?;
+        Ok(Arc::new(read_catalog(
+            &course.unwrap(),
+            class.state.assignment.clone(),
+        )))
+    }
+
+    fn grade(
+        &self,
+        class: &Class,
+        uploads: &[&Upload],
+        catalog: &Arc<Catalog>,
+    ) -> Result<(), SyncError> {
+        self.borrow_mut().grade(class, uploads, catalog)
+    }
+
+    fn sleep(&self, duration: Duration) -> io::Result<()> {
+        self.borrow_mut().sleep(duration)
+    }
+}
+
+impl Stub<'_> {
     fn grade(
         &mut self,
         class: &Class,
         uploads: &[&Upload],
-        _: &Arc<Catalog>,
+        catalog: &Catalog,
     ) -> Result<(), SyncError> {
+        let version = catalog.packages[&exercise_id("ex")].key.parse().unwrap();
         for upload in uploads {
             (self.on_grade)()?;
             let submission = class.submission(&upload.key)?;
@@ -305,7 +427,7 @@ impl Host for Stub<'_> {
                 _ => String::new(),
             };
 
-            let mut record = grade(&source);
+            let mut record = grade(&source, version);
             if let Record::Graded(grading) = &mut record {
                 grading.session.notes = submission.notes;
             }
@@ -326,7 +448,7 @@ impl Host for Stub<'_> {
 }
 
 /// Returns the results of the work with this `source`. Work that passes `99` fails the grader.
-fn grade(source: &str) -> Record {
+fn grade(source: &str, version: u8) -> Record {
     let results = match source
         .trim()
         .rsplit(' ')
@@ -335,7 +457,7 @@ fn grade(source: &str) -> Record {
     {
         Some(99) => return Record::Failed(format!("the judge panicked on {PRIVATE_INPUT}")),
         Some(passes) => RunResults::Graded {
-            checks: records(passes),
+            checks: records(passes ^ (version % 2)),
             findings: Vec::new(),
         },
         None => RunResults::Missing,

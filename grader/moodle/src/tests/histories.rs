@@ -1,21 +1,24 @@
-//! Random histories of an assignment, with uploads, teachers' edits, faults and kills.
+//! Random histories of a term, with uploads, teachers' edits, edits of the course, faults and kills.
+//! This module has the events and the checks of one week.
 //!
 //! `MOULINETTE_TESTS_HISTORIES=0..1000` chooses the seeds.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
-use std::sync::{Arc, Mutex};
-use std::time::Duration;
-use std::{env, fs, io};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::{env, fs};
 
 use super::fixture::{DUE, Fixture, PRIVATE_INPUT, upload};
 use super::safety::assert_entries_are_intact;
 use crate::testing::{Entered, Fault, Site};
-use crate::{Sending, SyncError};
+
+mod term;
 
 const USERS: [u64; 3] = [11, 12, 13];
 
 /// A source of random numbers (SplitMix64).
+#[derive(Default)]
 struct Dice(u64);
 
 impl Dice {
@@ -36,13 +39,17 @@ impl Dice {
 }
 
 /// The people, and the troubles of the current run. The stand-in's thread shares them.
+#[derive(Default)]
 struct World {
     dice: Dice,
     /// The number of works and teachers' entries so far.
     count: u32,
     /// The requests left until the process is killed.
     kill_in: Option<u64>,
-    is_killed: bool,
+    /// Whether the process is dead, which holds for all weeks.
+    is_killed: Arc<AtomicBool>,
+    /// The number of corrections of `spec/a` that the instructor has applied to this week.
+    corrections: u8,
     has_faults: bool,
     /// The attempts after the last request, if only people may have opened one since.
     attempts: Option<[u32; 3]>,
@@ -50,7 +57,7 @@ struct World {
     past_due: BTreeSet<u64>,
     /// For each student, the latest attempt from which an upload was removed.
     emptied_attempts: BTreeMap<u64, u32>,
-    /// How often each kind of event has happened, over all histories.
+    /// How often each kind of event has happened.
     events: BTreeMap<&'static str, u32>,
 }
 
@@ -129,7 +136,7 @@ impl World {
 
     /// Decides the fate of `request`. A kill copies the class in `root`, to be put back later.
     fn intercept(&mut self, site: &mut Site, request: &str, root: &Path) -> Option<Fault> {
-        if self.is_killed {
+        if self.is_killed.load(Ordering::SeqCst) {
             return Some(Fault::Overloaded);
         }
         self.check_attempts(site);
@@ -152,7 +159,7 @@ impl World {
             .map(|left| left.saturating_sub(if is_write { 15 } else { 1 }));
         if self.kill_in == Some(0) {
             self.note(if is_write { "kill at a write" } else { "kill" });
-            self.is_killed = true;
+            self.is_killed.store(true, Ordering::SeqCst);
             copy(&root.join("class"), &root.join("killed"));
             return Some(self.dice.pick(&[Fault::NoAnswer, Fault::Overloaded]));
         }
@@ -222,55 +229,6 @@ fn draw_site(dice: &mut Dice) -> Site {
     site
 }
 
-/// Runs one process of `sync`, with its troubles. Returns whether it was told to send grades.
-fn run_process(fixture: &Fixture, world: &Mutex<World>) -> bool {
-    let mut state = world.lock().unwrap();
-    state.has_faults = state.dice.one_in(2);
-    state.kill_in = state.dice.one_in(3).then(|| state.dice.below(70) + 1);
-    state.attempts = None;
-    let kind = state.dice.below(3);
-    drop(state);
-
-    let mut rounds = 0;
-    let mut stub = fixture.stub();
-    stub.on_grade = Box::new(|| {
-        let mut world = world.lock().unwrap();
-        match world.has_faults && world.dice.one_in(10) {
-            true => Err(io::ErrorKind::StorageFull.into()),
-            false => Ok(()),
-        }
-    });
-    stub.on_wait = Box::new(|| {
-        let mut site = fixture.moodle.site();
-        let mut world = world.lock().unwrap();
-        world.check_attempts(&site);
-        world.act(&mut site);
-        rounds += 1;
-        rounds < 3 && !world.is_killed
-    });
-
-    let result = fixture.run(&mut stub, |exchange| match kind {
-        0 => exchange.run_once(),
-        1 => exchange.run_every(Duration::from_secs(30)),
-        _ => exchange.send_grades(&Sending {
-            applies: true,
-            allowed: Vec::new(),
-        }),
-    });
-    assert!(
-        result.as_ref().err().is_none_or(SyncError::may_pass),
-        "{result:?}"
-    );
-
-    let mut world = world.lock().unwrap();
-    world.check_attempts(&fixture.moodle.site());
-    if std::mem::take(&mut world.is_killed) {
-        fs::remove_dir_all(fixture.dir()).unwrap();
-        fs::rename(fixture.path("killed"), fixture.dir()).unwrap();
-    }
-    kind == 2
-}
-
 /// Asserts what must hold at any time. Grades may have been sent only if `was_told`.
 fn check_safety(fixture: &Fixture, world: &World, was_told: bool) {
     let site = fixture.moodle.site().clone();
@@ -330,6 +288,15 @@ fn check_reports(fixture: &Fixture, world: &mut World) {
             report.contains(source.trim()),
             "user {id} lacks the report on {source}"
         );
+        if report.contains("interim report") {
+            let passes: u8 = source.trim().rsplit(' ').next().unwrap().parse().unwrap();
+            let fails = (passes + world.corrections).is_multiple_of(2);
+            assert_eq!(
+                report.contains("the message of spec/a"),
+                fails,
+                "user {id} has the verdict of a test that is not applied"
+            );
+        }
         world.note(if report.contains("interim report") {
             "interim report"
         } else {
@@ -384,61 +351,6 @@ fn check_grades(fixture: &Fixture, world: &mut World) {
     }
 }
 
-fn run_history(seed: u64, events: BTreeMap<&'static str, u32>) -> BTreeMap<&'static str, u32> {
-    let mut dice = Dice(seed);
-    let fixture = Fixture::new(draw_site(&mut dice));
-    let world = Arc::new(Mutex::new(World {
-        dice,
-        count: 0,
-        kill_in: None,
-        is_killed: false,
-        has_faults: false,
-        attempts: None,
-        past_due: BTreeSet::new(),
-        emptied_attempts: BTreeMap::new(),
-        events,
-    }));
-
-    let shared = Arc::clone(&world);
-    let root = fixture.path("");
-    fixture
-        .moodle
-        .intercept(Some(Box::new(move |site, request| {
-            shared.lock().unwrap().intercept(site, request, &root)
-        })));
-
-    let mut was_told = false;
-    for _ in 0..3 {
-        for _ in 0..3 {
-            world.lock().unwrap().act(&mut fixture.moodle.site());
-        }
-        was_told |= run_process(&fixture, &world);
-        check_safety(&fixture, &world.lock().unwrap(), was_told);
-    }
-
-    fixture.moodle.intercept(None);
-    fixture.sync();
-    let mut world = world.lock().unwrap();
-    world.note_past_due(&fixture.moodle.site());
-    check_safety(&fixture, &world, was_told);
-    check_reports(&fixture, &mut world);
-    check_grades(&fixture, &mut world);
-    assert!(
-        !world
-            .events
-            .keys()
-            .any(|event| event.starts_with("VIOLATION")),
-        "{:?}",
-        world.events
-    );
-
-    // The outputs are those of an ordinary class, whatever was interrupted.
-    let marks = fixture.column("mark");
-    fixture.rescore();
-    assert_eq!(fixture.column("mark"), marks);
-    std::mem::take(&mut world.events)
-}
-
 #[test]
 fn random_histories_do_no_damage_and_end_with_all_reports() {
     let range = env::var("MOULINETTE_TESTS_HISTORIES").unwrap_or_else(|_| "0..50".to_owned());
@@ -448,7 +360,7 @@ fn random_histories_do_no_damage_and_end_with_all_reports() {
     let mut events = BTreeMap::new();
     for seed in seeds.clone() {
         println!("seed {seed}");
-        events = run_history(seed, events);
+        term::run_history(seed, &mut events);
     }
     println!("{events:?}");
 
@@ -456,7 +368,7 @@ fn random_histories_do_no_damage_and_end_with_all_reports() {
         let kinds = BTreeSet::from_iter(events.into_keys());
         assert_eq!(
             kinds.len(),
-            9,
+            14,
             "some kind of event never happened: {kinds:?}"
         );
     }

@@ -72,6 +72,7 @@ impl Resolver<'_, '_> {
 
         if rules.hidden_results == HiddenResults::AfterDue
             && rules.exercises.iter().all(|id| rules.due(id).is_none())
+            && !rules.assignments.iter().any(Assignment::takes_moodle_due)
         {
             let remedy = "set `due` in `[late]` or in an `[[assignment]]`";
             self.source
@@ -221,6 +222,7 @@ impl Resolver<'_, '_> {
             tests: table.tests,
             release,
             due,
+            moodle: table.moodle,
             sections,
             weight: table.weight,
             category: table.category,

@@ -1,0 +1,68 @@
+//! Sums up a class for the first page of its folder. A team counts once, as on the marking page.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use serde_json::{Value, json};
+
+use crate::roster;
+use moulinette_cohort::marking::{Marking, Stage};
+use moulinette_cohort::{CohortError, Concern};
+
+/// Returns the numbers of uploads and of unmarked uploads, and the students who need a decision.
+pub(crate) fn summarize(marking: &Marking, hides_names: bool) -> Result<Value, CohortError> {
+    let overview = marking.overview()?;
+
+    let mut uploaders = BTreeSet::new();
+    let mut reasons_by_key: BTreeMap<String, BTreeSet<&str>> = BTreeMap::new();
+    for progress in &overview {
+        let Some(outcome) = marking.class().state.marks.get(&progress.student) else {
+            continue;
+        };
+        let key = roster::key_of(progress);
+        if outcome.attempts > 0 {
+            uploaders.insert(key.clone());
+        }
+        let reasons = outcome.concerns.iter().copied().filter_map(describe);
+        reasons_by_key.entry(key).or_default().extend(reasons);
+    }
+
+    let entries = roster::list(overview, hides_names);
+    let mut unmarked = 0;
+    let mut decisions: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
+    for entry in &entries {
+        let has_stage = |stage| entry.criteria.values().any(|it| *it == stage);
+        if has_stage(Stage::Unmarked) || has_stage(Stage::Outdated) || entry.has_earlier {
+            unmarked += 1;
+        }
+
+        let mut reasons = reasons_by_key.remove(&entry.key).unwrap_or_default();
+        if has_stage(Stage::Disputed) {
+            reasons.insert("Markers disagree");
+        }
+        for reason in reasons {
+            let name = entry.name.as_ref().unwrap_or(&entry.alias);
+            decisions.entry(reason).or_default().push(name);
+        }
+    }
+
+    Ok(json!({
+        "students": entries.len(),
+        "uploads": uploaders.len(),
+        "unmarked": unmarked,
+        "decisions": decisions,
+    }))
+}
+
+/// Names the decision that `concern` calls for, if any. The class page has the details, which may
+/// quote an adjustment and are not for assistants.
+fn describe(concern: Concern) -> Option<&'static str> {
+    match concern {
+        Concern::Failed => Some("Could not be graded"),
+        Concern::Conflict => Some("Held back by a conflict"),
+        Concern::Unmatched => Some("Unknown author"),
+        Concern::Unsubmitted => Some("Draft not submitted"),
+        Concern::Provisional => Some("The mark is provisional"),
+        Concern::Decision => Some("A mark or an adjustment waits"),
+        _ => None,
+    }
+}

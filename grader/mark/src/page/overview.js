@@ -1,0 +1,55 @@
+// The first page of a folder of classes, with a row for each class.
+
+import { callNow } from "./api.js";
+import { byId, h, keepingFocus } from "./dom.js";
+import { load, store } from "./storage.js";
+
+const REFRESH_MS = 30_000;
+
+function decisions(namesByReason) {
+  const items = Object.entries(namesByReason).map(([reason, names]) =>
+    h("li", {}, h("strong.warning", {}, `${reason}: `), names.sort().join("; ")));
+  return items.length > 0 ? h("ul", {}, items) : h("span.faint", {}, "Nobody");
+}
+
+function row(summary) {
+  const path = `${location.pathname}-/${summary.key}/`;
+  const hasUnsavedEdits = load("outbox", path)?.pending.length > 0;
+  const name = h("th", { scope: "row" },
+    h("a", { "href": path, "data-focus": summary.key }, summary.name),
+    hasUnsavedEdits && h("p.bad", {}, "Open to save your changes"));
+
+  if (summary.error) return h("tr", {}, name, h("td.bad", { colspan: 3 }, summary.error));
+  return h("tr", {}, name,
+    h("td", {}, `${summary.uploads} of ${summary.students}`),
+    h("td", {}, h(summary.unmarked > 0 ? "strong" : "span.faint", {}, `${summary.unmarked}`)),
+    h("td", {}, decisions(summary.decisions)));
+}
+
+async function refresh() {
+  try {
+    const { title, marker, classes } = await callNow({ call: "overview" });
+    byId("title").textContent = title;
+    byId("marker").textContent = marker;
+    keepingFocus(() => byId("classes").replaceChildren(...classes.map(row)));
+    byId("overview").hidden = false;
+    byId("alerts").replaceChildren();
+  } catch (error) {
+    byId("alerts").replaceChildren(h("p", {}, h("strong", {}, "The list cannot be loaded: "), error.message));
+  }
+}
+
+function openLink() {
+  const token = new URLSearchParams(location.hash.slice(1)).get("token");
+  if (token) {
+    store("token", token);
+    history.replaceState(null, "", location.pathname);
+  }
+  refresh();
+}
+
+addEventListener("hashchange", openLink);
+addEventListener("pageshow", openLink);
+setInterval(() => {
+  if (!document.hidden) refresh();
+}, REFRESH_MS);

@@ -1,0 +1,191 @@
+//! One `sync --every` for a folder of classes, while its course is edited.
+
+use std::fs;
+use std::io::{BufRead, BufReader, Lines};
+use std::process::{Child, ChildStdout, Command, Stdio};
+
+use crate::support::{Outcome, Site, assert_contains, finish};
+use moulinette_moodle::testing::{self, StandIn, TOKEN};
+
+const RULES: &str = "course/rubrics/course.toml";
+const ADOPT: &str = "new course course --starters starters --solutions solutions";
+
+/// A running `sync --every`, which is killed when it is dropped.
+struct Daemon {
+    process: Child,
+    log: Lines<BufReader<ChildStdout>>,
+}
+
+impl Daemon {
+    fn start(site: &Site) -> Self {
+        let mut command = command(site, "sync classes --every 1s");
+        let mut process = command
+            .stdout(Stdio::piped())
+            .stderr(Stdio::inherit())
+            .spawn()
+            .unwrap();
+        let log = BufReader::new(process.stdout.take().unwrap()).lines();
+        Self { process, log }
+    }
+
+    fn wait_for(&mut self, text: &str) {
+        for line in self.log.by_ref().map(Result::unwrap) {
+            println!("{line}");
+            assert!(!line.contains("trying again"));
+            if line.contains(text) {
+                return;
+            }
+        }
+        panic!("`sync` ended before `{text}`");
+    }
+}
+
+impl Drop for Daemon {
+    fn drop(&mut self) {
+        let _ = self.process.kill();
+        let _ = self.process.wait();
+    }
+}
+
+fn command(site: &Site, arguments: &str) -> Command {
+    let mut command = site.command(&format!("{arguments} --sandbox auto"));
+    command.env("MOULINETTE_MOODLE_TOKEN", TOKEN);
+    command
+}
+
+fn run(site: &Site, arguments: &str) -> Outcome {
+    let outcome = finish(command(site, arguments));
+    println!("$ {arguments}\n{}{}", outcome.stdout, outcome.stderr);
+    outcome
+}
+
+/// Returns the files of a crate that is right for the inputs up to `limit`.
+fn work(name: &str, limit: u32) -> [(String, String); 2] {
+    let manifest = format!("[package]\nname = '{name}'\nversion = '0.1.0'\nedition = '2024'\n");
+    let source = format!("pub fn same(x: u32) -> u32 {{ x.min({limit}) }}\n");
+    [
+        (format!("{name}/Cargo.toml"), manifest),
+        (format!("{name}/src/lib.rs"), source),
+    ]
+}
+
+/// Adopts the exercise `name`, whose two tests have the inputs 1 and `input`.
+fn adopt(site: &Site, name: &str, input: u32) {
+    for (folder, limit) in [("starters", 0), ("solutions", 9)] {
+        for (path, text) in work(name, limit) {
+            site.write(&format!("{folder}/{path}"), text);
+        }
+    }
+    let tests = [("small", 1), ("large", input)].map(|(test, x)| {
+        format!("#[test]\nfn {test}() {{ assert_eq!({name}::same({x}), {x}); }}\n")
+    });
+    site.write(&format!("solutions/{name}/tests/spec.rs"), tests.concat());
+    site.run(ADOPT).expect(0);
+}
+
+fn assign(site: &Site, week: &str, exercise: &str, moodle: &StandIn) {
+    let address = moodle.address();
+    let table = format!(
+        "[[assignment]]\nname = '{week}'\nexercises = ['{exercise}']\nmoodle = '{address}'\n\
+         release = 2020-01-01T00:00:00Z\n"
+    );
+    site.write(RULES, site.read(RULES) + &table);
+}
+
+fn upload(moodle: &StandIn, user: u64, name: &str) {
+    let files = work(name, 2);
+    let mut site = moodle.site();
+    site.upload(
+        user,
+        &files
+            .each_ref()
+            .map(|(path, text)| (path.as_str(), text.as_str())),
+    );
+    site.now += 10;
+}
+
+#[test]
+fn running_sync_follows_the_course_once_an_edit_is_applied() {
+    let first = StandIn::start(testing::Site::new(3));
+    let second = first.add(testing::Site::new(3));
+    let now = first.site().now;
+    first.site().due = now + 1000;
+    second.site().due = now - 1000;
+
+    let site = Site::new();
+    let marks = |week: &str| site.grades(&format!("classes/{week}"), "mark");
+    adopt(&site, "alpha", 2);
+    site.write(RULES, site.read(RULES) + "[late]\npercent_per_day = 10\n");
+    assign(&site, "week-1", "alpha", &first);
+
+    // An address in the course confirms no site.
+    run(&site, "sync classes --course course").expect(2);
+    assert!(first.site().requests.is_empty());
+    run(
+        &site,
+        &format!("sync classes --course course --moodle {}", first.base()),
+    )
+    .expect(0);
+    let mut daemon = Daemon::start(&site);
+
+    // The first week records a `course.toml` that names an exercise which its applied course lacks.
+    adopt(&site, "beta", 2);
+    assign(&site, "week-2", "beta", &second);
+    daemon.wait_for("the new week-2");
+    run(&site, "rescore classes/week-1 --apply").expect(0);
+    upload(&first, 11, "alpha");
+    daemon.wait_for("week-1: user-11: sent");
+
+    run(&site, "rescore classes").expect(0);
+    assert!(!site.path("classes/week-2").exists());
+    let applied = run(&site, "rescore classes --apply").expect(0);
+    assert_contains(&applied.stdout, "week-1: unchanged");
+    upload(&second, 11, "beta");
+    daemon.wait_for("week-2: user-11: sent");
+    assert_eq!(marks("week-2")[0], "90.00");
+
+    // Neither a corrected test nor an invalid course reaches a student, even after a kill.
+    adopt(&site, "alpha", 5);
+    daemon.wait_for("the course has changed for week-1;");
+    let rules = site.read(RULES);
+    site.write(RULES, "[[assignment");
+    drop(daemon);
+    let mut daemon = Daemon::start(&site);
+    daemon.wait_for("is invalid");
+    run(&site, "rescore classes --apply").expect(3);
+    upload(&first, 12, "alpha");
+    daemon.wait_for("week-1: user-12: sent");
+    site.write(RULES, &rules);
+
+    first.site().now += 2000;
+    let refused = run(&site, "sync classes --grades --apply").expect(2);
+    assert_contains(&refused.stderr, "week-1: the marks do not reflect");
+    assert_eq!(first.site().users[&11].gradebook, None);
+    assert_eq!(second.site().users[&11].gradebook, Some(18.0));
+
+    assert_contains(
+        &run(&site, "rescore classes").expect(0).stdout,
+        "100.00 -> 50.00",
+    );
+    assert_eq!(marks("week-1")[..2], ["100.00", "100.00"]);
+    run(&site, "rescore classes --apply").expect(0);
+    upload(&first, 13, "alpha");
+    daemon.wait_for("week-1: user-13: sent");
+    assert_eq!(marks("week-1"), ["50.00", "50.00", "45.00"]);
+    drop(daemon);
+
+    // `term` syncs the folder first, and so finds the later due date.
+    first.site().due += 2000;
+    run(&site, "term classes --output totals").expect(0);
+    assert_eq!(site.grades("totals", "mark"), ["70.00", "25.00", "25.00"]);
+
+    let elsewhere = StandIn::start(testing::Site::new(3));
+    assign(&site, "week-3", "beta", &elsewhere);
+    assert_contains(
+        &run(&site, "rescore classes --apply").expect(3).stderr,
+        "confirmed",
+    );
+    fs::rename(site.path("course"), site.path("moved")).unwrap();
+    run(&site, "sync classes").expect(0);
+    assert!(elsewhere.site().requests.is_empty());
+}
