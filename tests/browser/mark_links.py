@@ -407,7 +407,7 @@ class Links(mark.PageTest):
         for index in range(300):
             connect(head if index % 2 else "")
         for _ in range(120):
-            self.enterContext(self.proxy.connect("127.0.0.2")).sendall(unfinished.replace("/api", "/lab1/api").encode())
+            self.enterContext(self.proxy.connect("127.0.0.2")).sendall(unfinished.replace("/api", "/rust/api").encode())
 
         self.assertEqual(self.status(self.kim), 200)
         self.assertLess(len(os.listdir(f"/proc/{self.server.process.pid}/fd")), 290)
@@ -435,7 +435,7 @@ class Links(mark.PageTest):
         connection.connect = lambda: setattr(connection, "sock", self.proxy.connect("127.0.0.2"))
 
         def get_icon():
-            connection.request("GET", "/lab1/icon.svg")
+            connection.request("GET", "/rust/icon.svg")
             response = connection.getresponse()
             response.read()
             return response.status

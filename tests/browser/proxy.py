@@ -13,7 +13,7 @@ from pathlib import Path
 
 MANUAL = Path(__file__).parents[2] / "docs/assistants.md"
 HOST = "marks.example.edu"
-PATH = "/lab1/"
+PATH = "/rust/"
 
 # This stands for Debian's `nginx.conf`, which includes the files of `conf.d/`.
 MAIN_CONFIGURATION = """

@@ -76,7 +76,7 @@ static COURSE: LazyLock<Course> = LazyLock::new(|| {
 });
 
 /// The course's catalog, in which one test is secret and another has become a hidden check.
-static CATALOG: LazyLock<Arc<Catalog>> = LazyLock::new(|| {
+pub static CATALOG: LazyLock<Arc<Catalog>> = LazyLock::new(|| {
     let mut catalog = Catalog::read(&COURSE, &[]).unwrap();
     let package = catalog.packages.values_mut().next().unwrap();
     let criterion = moulinette_score::testing::criterion("all", 100.0, &CHECKS);
