@@ -40,6 +40,9 @@ pub(crate) struct Memory {
 pub(crate) struct SentReport {
     /// The digest of the upload's stamp, unless Moodle has no upload.
     pub(crate) upload: Option<String>,
+    /// Moodle's number of the attempt that has the report.
+    #[serde(default)]
+    pub(crate) attempt: u32,
     /// The digest of everything that the report depends on.
     pub(crate) inputs: String,
     pub(crate) is_final: bool,

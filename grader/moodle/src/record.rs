@@ -187,7 +187,7 @@ impl Record {
         let grade = newest_first.find(|grade| grade.number().is_some());
 
         let is_of_earlier_attempt = grade.is_some_and(|grade| grade.attemptnumber < latest);
-        let is_released = !self.is_unreleased(moodle) && !is_of_earlier_attempt;
+        let is_released = !self.is_unreleased(moodle);
         ShownGrade {
             is_of_earlier_attempt,
             ..show_grade(moodle, self.user, grade, entry, is_released)
@@ -196,7 +196,7 @@ impl Record {
 }
 
 /// Describes `grade`, the grade of the latest attempt of `user`, whose `entry` in the gradebook may
-/// override it. `is_released` says whether saving the grade would pass it on to the gradebook.
+/// override it. `is_released` says that no marking workflow keeps the grade back.
 pub(crate) fn show_grade(
     moodle: &Connection,
     user: u64,

@@ -195,7 +195,10 @@ impl SentGrades {
                 _ => Decision::Refuse(Refusal::Locked.to_string()),
             };
         }
-        if shown.grade == Some(grade) && is_for_this_work && !shown.is_missing_in_gradebook {
+
+        // Saving the grade again restores it in the gradebook, but could use up a reopened attempt.
+        let is_sent_again = shown.is_missing_in_gradebook && !is_reopened;
+        if shown.grade == Some(grade) && is_for_this_work && !is_sent_again {
             return Decision::Keep(grade);
         }
         if is_reopened {

@@ -139,6 +139,7 @@ impl Exchange<'_> {
 
         let sent = SentReport {
             upload: recipient.stamp.as_ref().map(|stamp| stamp.digest.clone()),
+            attempt: recipient.attempt,
             inputs,
             is_final,
             saved: None,
@@ -159,7 +160,7 @@ impl Exchange<'_> {
 
             // A final report changes only along with the grade, or for an upload that may count.
             let stays = if sent.is_final && !is_final {
-                is_released || is_same_upload
+                is_same_upload || (is_released && sent.attempt == recipient.attempt)
             } else {
                 sent.is_final == is_final
                     && is_same_upload

@@ -141,7 +141,7 @@ impl Sender<'_> {
 /// Says that a student gets no grade for this `reason`. Moodle has `shown` the present grade, which
 /// stays, and which the instructor may have to clear.
 fn describe_refusal(reason: &str, shown: &ShownGrade) -> String {
-    match shown.grade {
+    match shown.counted() {
         Some(old) => format!("no new grade, so Moodle keeps {old:.2}: {reason}"),
         None => format!("no grade: {reason}"),
     }

@@ -280,13 +280,17 @@ fn check_reports(fixture: &Fixture, world: &mut World) {
 
         let source = String::from_utf8_lossy(&files["/ex/src/lib.rs"].1).into_owned();
         let report = fixture.report(id, attempt);
-        if report.contains("only if your teacher accepts") {
+
+        // The final report on earlier work stays while a late upload waits for a decision.
+        let notes = &fixture.column("notes")[(id - USERS[0]) as usize];
+        if notes.contains("after the first final report") && !report.is_empty() {
             world.note("unaccepted upload");
             continue;
         }
         assert!(
             report.contains(source.trim()),
-            "user {id} lacks the report on {source}"
+            "user {id} lacks the report on {source}: {notes}\n{:#?}",
+            fixture.log.borrow()
         );
         if report.contains("interim report") {
             let passes: u8 = source.trim().rsplit(' ').next().unwrap().parse().unwrap();
