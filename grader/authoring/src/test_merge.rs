@@ -1,17 +1,19 @@
 //! Adds the test code of one version of a Rust file to another version, item by item.
 //!
-//! The *own* version is the file to edit, and the *given* version has the tests. Code that is not
-//! for tests is never changed, and no item is ever removed.
+//! The *own* version is the file to edit, and the *given* version has the tests. Only tests and their
+//! imports are ever replaced, since any other item that both versions have may be the student's.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
+use std::ops::Range;
 
-use moulinette_course::item_path::join;
+use moulinette_course::rust::cfg::{Cfg, has_test_attribute};
+use moulinette_course::rust::imports::Import;
+use moulinette_course::rust::items::{self, Item};
+use moulinette_course::rust::tokens::compact;
 use moulinette_course::source_edit::{Patch, patch};
-use moulinette_submission::cfg::Cfg;
-use moulinette_submission::modules::{self, Item, Module};
-use moulinette_submission::tokens::{Kind, Tokens, with_lexer};
+use moulinette_course::suite::Suite;
+use moulinette_course::test_work::PLACEHOLDER;
 
-mod imports;
 #[cfg(test)]
 mod tests;
 
@@ -33,194 +35,234 @@ pub(crate) struct TestMerge {
 impl TestMerge {
     /// Returns the text `own` with the test code of `given`.
     pub(crate) fn apply(&self, own: &str, given: &str) -> String {
-        let versions = Versions {
-            rules: self,
-            own: File::read(own, &self.cfg),
-            given: File::read(given, &self.cfg),
-        };
-        let mut merged = patch(own, versions.merge_module("", self.is_test_file));
+        let mut merged = self.merge(own, given, false);
 
-        // A build with `--test` lacks this module, so the files' items do not include it.
+        // This module is no test code, since a build with `--test` lacks it.
         if given.contains(DOCTESTS_DECLARATION) && !own.contains("mod course_doctests") {
             merged = format!("{}\n\n{DOCTESTS_DECLARATION}\n", merged.trim_end());
         }
         merged
     }
-}
 
-/// One Rust file, with its top level and its inline modules.
-pub(crate) struct File<'a> {
-    text: &'a str,
-    pub(crate) modules: Vec<Module>,
-}
-
-impl<'a> File<'a> {
-    pub(crate) fn read(text: &'a str, cfg: &Cfg) -> Self {
-        const ROOT: &str = "lib.rs";
-        let files = BTreeMap::from([(ROOT.to_owned(), text.to_owned())]);
-        let modules = modules::read(&files, ROOT, cfg);
-        Self { text, modules }
-    }
-
-    fn module(&self, path: &str) -> Option<&Module> {
-        self.modules.iter().find(|module| module.path == path)
-    }
-
-    fn code(&self, item: &Item) -> &'a str {
-        &self.text[item.bytes.clone()]
+    fn merge(&self, own: &str, given: &str, removes_tests: bool) -> String {
+        let versions = Versions {
+            own,
+            given,
+            is_starter: self.is_starter,
+            removes_tests,
+        };
+        let own_items = items::read(own, &self.cfg);
+        let file = Scope::new(&own_items, own.len(), 0);
+        patch(
+            own,
+            versions.merge(&file, &items::read(given, &self.cfg), self.is_test_file),
+        )
     }
 }
 
-/// The two versions of a file.
+/// Returns the text that students start with in the work file at `path`: the `starter`'s code, with
+/// the tests of `suite`. Returns `None` if `path` is no work file of the suite's tests.
+pub(crate) fn starter_with_tests(suite: &Suite, path: &str, starter: &[u8]) -> Option<String> {
+    let tests = suite.files.get(suite.work_files.get(path)?)?;
+    Some(replace_tests(
+        &String::from_utf8_lossy(starter),
+        &String::from_utf8_lossy(tests),
+    ))
+}
+
+/// Returns `code`, the text of a file, with the tests of the file `tests` in place of its own.
+/// The other items of `tests` are added if `code` lacks them.
+pub(crate) fn replace_tests(code: &str, tests: &str) -> String {
+    let rules = TestMerge {
+        cfg: Cfg::host().clone(),
+        is_test_file: true,
+        is_starter: true,
+    };
+    rules.merge(code, &tests.replace(PLACEHOLDER, ""), true)
+}
+
+/// The top level or an inline module of the own version.
+struct Scope<'a> {
+    items: &'a [Item],
+    /// The byte range from the first item to the closing brace or the end of the file.
+    body: Range<usize>,
+    /// The number of inline modules around the items.
+    depth: usize,
+}
+
+impl<'a> Scope<'a> {
+    fn new(items: &'a [Item], end: usize, depth: usize) -> Self {
+        let start = items.first().map_or(end, |first| first.bytes.start);
+        Self {
+            items,
+            body: start..end,
+            depth,
+        }
+    }
+}
+
+/// The texts of the two versions of a file.
 struct Versions<'a> {
-    rules: &'a TestMerge,
-    own: File<'a>,
-    given: File<'a>,
+    own: &'a str,
+    given: &'a str,
+    is_starter: bool,
+    /// Whether the own version loses the tests that the given version lacks.
+    removes_tests: bool,
 }
 
 impl Versions<'_> {
-    /// Returns the edits of the own module `path` and of its inline submodules. `is_test_code` says
-    /// whether the whole module is test code.
-    fn merge_module(&self, path: &str, is_test_code: bool) -> Vec<Patch> {
-        let (Some(own), Some(given)) = (self.own.module(path), self.given.module(path)) else {
-            return Vec::new();
-        };
-        let mut own_tests = Vec::from_iter(&own.items);
-        own_tests.retain(|item| is_test_code || is_test_item(item));
-
+    /// Returns the edits that bring the test code among the `given` items into the module `own`.
+    /// `is_test_code` says whether the whole module is test code.
+    fn merge(&self, own: &Scope<'_>, given: &[Item], is_test_code: bool) -> Vec<Patch> {
         let mut patches = Vec::new();
-        let mut taken_names = self.bound_names(own);
-        if self.rules.is_starter {
-            let outdated = self.remove_outdated_imports(&own_tests, given, &mut patches);
-            taken_names.retain(|name| !outdated.contains(name));
-        }
+        let taken = self.update_imports(own, given, is_test_code, &mut patches);
 
+        let mut unmatched = Vec::from_iter(own.items);
         let mut at_start = Vec::new();
         let mut at_end = Vec::new();
-        for item in &given.items {
-            let is_test = is_test_code || is_test_item(item);
-            let inner_path = join(path, &item.name);
-            let is_inline = |file: &File<'_>| file.module(&inner_path).is_some();
-            let is_inline_module = item.keyword == "mod" && is_inline(&self.given);
+        for item in given {
+            let is_test = is_test_code || item.is_test;
+            let is_inline_module = item.keyword == "mod" && item.body.is_some();
+            let code = self.given[item.bytes.clone()].to_owned();
 
-            if is_inline_module && is_inline(&self.own) {
-                patches.extend(self.merge_module(&inner_path, is_test));
-                continue;
-            }
-
-            let is_module_for_starter = is_inline_module && self.rules.is_starter;
-            if !is_test && !is_module_for_starter {
-                continue;
-            }
-
-            let code = self.given.code(item);
-            if item.keyword == "use" {
-                let new_imports = imports::missing(code, &taken_names);
+            if is_test && item.keyword == "use" {
                 let place = if is_test_code {
                     &mut at_start
                 } else {
                     &mut at_end
                 };
-                place.extend(new_imports);
-            } else if let Some(counterpart) = self.find_counterpart(item, own, given, &own_tests) {
-                let is_own_test = own_tests.iter().any(|it| it.bytes == counterpart.bytes);
-                if is_own_test && self.is_outdated(counterpart, item) {
-                    patches.push((counterpart.bytes.clone(), code.to_owned()));
+                place.extend(item.select_imports(self.given, |it| !taken.contains(&it.binding())));
+            } else if is_test && item.is_inherent_impl() {
+                at_end.extend(self.select_new_members(item, own));
+            } else if let Some(index) = self.find_counterpart(item, given, &unmatched) {
+                let counterpart = unmatched.remove(index);
+                if let Some(body) = counterpart.body.as_ref().filter(|_| is_inline_module) {
+                    let inner = Scope::new(&counterpart.children, body.end - 1, own.depth + 1);
+                    // Such a module may have the same tests in comments.
+                    let is_blank =
+                        counterpart.is_test && inner.items.iter().all(|it| it.keyword == "use");
+                    if is_blank && self.removes_tests {
+                        patches.push((counterpart.bytes.clone(), code));
+                    } else {
+                        patches.extend(self.merge(
+                            &inner,
+                            &item.children,
+                            is_test || counterpart.is_test,
+                        ));
+                    }
+                } else if is_test
+                    && (is_test_code || counterpart.is_test)
+                    && self.is_outdated(counterpart, item)
+                {
+                    patches.push((counterpart.bytes.clone(), code));
                 }
-                own_tests.retain(|it| it.bytes != counterpart.bytes);
-            } else if item.defines_macros {
+            } else if is_test && item.defines_macros {
                 // A macro is visible only below its definition.
-                at_start.push(code.to_owned());
-            } else {
-                at_end.push(code.to_owned());
+                at_start.push(code);
+            } else if is_test || (is_inline_module && self.is_starter) {
+                at_end.push(code);
             }
         }
+
+        // The remaining tests are not graded, or belong to another assignment.
+        unmatched.retain(|item| self.removes_tests && item.is_test && item.has_tests());
+        patches.extend(unmatched.iter().map(|it| (it.bytes.clone(), String::new())));
 
         self.insert_at_start(own, &at_start, &mut patches);
         patches.extend(self.insert_at_end(own, &at_end));
         patches
     }
 
-    /// Removes each import in `own_tests` whose name the module `given` imports from another path,
-    /// as when the solution's tests use tokio's `mpsc` in place of the standard one. Returns the
-    /// names of the removed imports.
-    fn remove_outdated_imports(
+    /// Removes from the test code of a starter each name that the `given` items import from another
+    /// path, such as tokio's `mpsc` in place of the standard one. Returns the names that the module
+    /// `own` still binds.
+    fn update_imports(
         &self,
-        own_tests: &[&Item],
-        given: &Module,
+        own: &Scope<'_>,
+        given: &[Item],
+        is_test_code: bool,
         patches: &mut Vec<Patch>,
     ) -> BTreeSet<String> {
-        let given_uses = given.items.iter().filter(|item| item.keyword == "use");
-        let given_uses: Vec<&str> = given_uses.map(|item| self.given.code(item)).collect();
+        let mut taken = BTreeSet::new();
+        for item in own.items.iter().filter(|it| it.keyword != "macro_rules") {
+            let is_editable =
+                self.is_starter && !self.removes_tests && (is_test_code || item.is_test);
+            let is_current = |import: &Import| {
+                let mut namesakes = Vec::from_iter(given.iter().flat_map(|it| &it.imports));
+                namesakes.retain(|other| is_editable && other.binding() == import.binding());
+                namesakes.is_empty() || namesakes.iter().any(|other| other.path == import.path)
+            };
 
-        let mut removed = BTreeSet::new();
-        for item in own_tests.iter().filter(|item| item.keyword == "use") {
-            let code = self.own.code(item);
-            let outdated = imports::conflicting_names(code, &given_uses);
-            if !outdated.is_empty() {
-                let remaining = imports::missing(code, &outdated);
+            taken.insert(item.name.clone());
+            taken.extend(
+                item.imports
+                    .iter()
+                    .filter(|it| is_current(it))
+                    .map(Import::binding),
+            );
+            if !item.imports.iter().all(is_current) {
+                let remaining = item.select_imports(self.own, is_current);
                 patches.push((item.bytes.clone(), remaining.join(" ")));
-                removed.extend(outdated);
             }
         }
-        removed
+        taken
     }
 
-    /// Returns the item of the module `own` that corresponds to `item` of the module `given`.
-    /// `unmatched` has the test items of `own` that correspond to no earlier item.
-    fn find_counterpart<'m>(
-        &self,
-        item: &Item,
-        own: &'m Module,
-        given: &Module,
-        unmatched: &[&'m Item],
-    ) -> Option<&'m Item> {
-        let is_alike = |other: &&Item| other.keyword == item.keyword && other.name == item.name;
-        let has_name = !matches!(item.name.as_str(), "" | "_" | "*");
-        if has_name {
-            return own.items.iter().find(is_alike);
+    /// Returns the given `block`, an `impl` without a trait, with only the members that the module
+    /// `own` lacks. Returns `None` if it lacks none.
+    fn select_new_members(&self, block: &Item, own: &Scope<'_>) -> Option<String> {
+        let present = BTreeSet::from_iter(own.items.iter().flat_map(Item::parts).map(|it| it.0));
+        let mut members = block.parts();
+        members.retain(|(label, _)| present.contains(label));
+        if members.len() == block.children.len() {
+            return None;
         }
 
-        // An `impl` or a macro call has no name. Without an equal item, take an item of the same
-        // kind that the given module lacks, since two versions of one item would clash.
-        let equal = own.items.iter().find(|other| self.is_same(other, item));
-        let is_extra = |other: &&Item| !given.items.iter().any(|it| self.is_same(other, it));
-        equal.or_else(|| unmatched.iter().copied().filter(is_alike).find(is_extra))
+        let cuts = members
+            .iter()
+            .map(|(_, it)| (it.bytes.clone(), String::new()));
+        Some(patch(&self.given[..block.bytes.end], cuts.collect()).split_off(block.bytes.start))
     }
 
-    /// Returns whether the test item `own` is to be replaced by `given`.
+    /// Returns the index in `unmatched` of the own version of `item`, one of the `given` items.
+    fn find_counterpart(&self, item: &Item, given: &[Item], unmatched: &[&Item]) -> Option<usize> {
+        let label = |item: &Item| item.parts().pop().map(|(label, _)| label);
+        let is_alike = |other: &&Item| other.label == item.label && label(other) == label(item);
+        if !item.is_macro_call() {
+            return unmatched.iter().position(is_alike);
+        }
+
+        // Without an equal call, take a call of the same macro that the given module lacks, since
+        // two versions of one call would clash.
+        let is_extra = |other: &Item| !given.iter().any(|it| self.is_same(other, it));
+        let equal = unmatched.iter().position(|other| self.is_same(other, item));
+        equal.or_else(|| unmatched.iter().position(|it| is_alike(it) && is_extra(it)))
+    }
+
+    /// Returns whether the item `own` is to be replaced by `given`.
     ///
     /// A syntax error is the student's to repair. It may be all that keeps the untouched starter
     /// from getting full marks.
     fn is_outdated(&self, own: &Item, given: &Item) -> bool {
-        let is_valid = || syn::parse_file(self.own.code(own)).is_ok();
-        self.rules.is_starter && !self.is_same(own, given) && is_valid()
+        let may_have_tests = given.is_macro_call()
+            || given.keyword == "mod"
+            || has_test_attribute(&self.given[given.bytes.clone()]);
+        let is_valid =
+            || self.removes_tests || syn::parse_file(&self.own[own.bytes.clone()]).is_ok();
+        self.is_starter && may_have_tests && !self.is_same(own, given) && is_valid()
     }
 
     fn is_same(&self, own: &Item, given: &Item) -> bool {
-        own.keyword == given.keyword
-            && significant_tokens(self.own.code(own)) == significant_tokens(self.given.code(given))
-    }
-
-    /// Returns the names that the own `module` defines or imports.
-    fn bound_names(&self, module: &Module) -> BTreeSet<String> {
-        let mut names = BTreeSet::new();
-        for item in &module.items {
-            if item.keyword == "use" {
-                names.extend(imports::bound_names(self.own.code(item)));
-            } else if item.keyword != "macro_rules" {
-                names.insert(item.name.clone());
-            }
-        }
-        names
+        own.label == given.label
+            && compact(&self.own[own.bytes.clone()]) == compact(&self.given[given.bytes.clone()])
     }
 
     /// Adds the edit that inserts `items` before the first item of the own `module`.
-    fn insert_at_start(&self, module: &Module, items: &[String], patches: &mut Vec<Patch>) {
+    fn insert_at_start(&self, module: &Scope<'_>, items: &[String], patches: &mut Vec<Patch>) {
         let start = module.body.start;
-        let before = &self.own.text[..start];
+        let before = &self.own[..start];
         let line_start = before.rsplit('\n').next().unwrap_or_default();
-        let indentation = indentation(module);
+        let indentation = INDENT.repeat(module.depth);
 
         // An empty module may end in a `//` comment.
         let mut text = String::new();
@@ -239,12 +281,12 @@ impl Versions<'_> {
     }
 
     /// Returns the edit that inserts `items` at the end of the own `module`.
-    fn insert_at_end(&self, module: &Module, items: &[String]) -> Option<Patch> {
+    fn insert_at_end(&self, module: &Scope<'_>, items: &[String]) -> Option<Patch> {
         if items.is_empty() {
             return None;
         }
-        let indentation = indentation(module);
-        let before = &self.own.text[..module.body.end];
+        let indentation = INDENT.repeat(module.depth);
+        let before = &self.own[..module.body.end];
 
         // Start from the last code or comment, but not before the items that go to the start.
         let start = before.trim_end().len().max(module.body.start);
@@ -268,47 +310,3 @@ impl Versions<'_> {
 
 /// One level of indentation.
 pub(crate) const INDENT: &str = "    ";
-
-/// Returns the usual indentation of the items of an inline `module`.
-fn indentation(module: &Module) -> String {
-    INDENT.repeat(module.path.split_terminator("::").count())
-}
-
-/// Returns whether an item exists only for tests. A `mod tests;` is recognised by its name, since
-/// its file is not read.
-fn is_test_item(item: &Item) -> bool {
-    let is_named_like_tests = matches!(item.name.as_str(), "test" | "tests");
-    item.is_test || (item.keyword == "mod" && is_named_like_tests)
-}
-
-/// Returns the tokens of a test's `code` as strings, so that the starter's and the solution's
-/// copies of the test can be compared. Commas, doc comments, `#[ignore]` and `#[allow]` are left
-/// out, because they do not change what a test checks.
-pub(crate) fn significant_tokens(code: &str) -> Vec<String> {
-    with_lexer(|| {
-        let tokens = Tokens::read(code);
-        let mut kept = Vec::new();
-        let mut at = 0;
-        while at < tokens.len() {
-            // If an attribute starts here, `name` is the index of its first word, and `end` the
-            // index after its `]`. The lexer turns a doc comment into `#[doc = ...]`.
-            if let Some((name, end)) = tokens.attribute(at)
-                && matches!(tokens.word(name), Some("doc" | "ignore" | "allow"))
-            {
-                at = end;
-                continue;
-            }
-
-            // Only the text of a token counts. Leave out the spacing of punctuation, and the
-            // position of the matching bracket, which an opening bracket stores.
-            match tokens.kind(at) {
-                Some(Kind::Punct(',', _)) => {}
-                Some(Kind::Punct(character, _)) => kept.push(character.to_string()),
-                Some(Kind::Open(delimiter, _)) => kept.push(format!("{delimiter:?}")),
-                other => kept.push(format!("{other:?}")),
-            }
-            at += 1;
-        }
-        kept
-    })
-}

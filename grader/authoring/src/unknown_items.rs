@@ -113,6 +113,11 @@ pub(crate) fn unmentioned_names(course: &Course, package: &Package) -> BTreeSet<
 /// Removes the unit tests from the `sources` of the reference, so that only the course's copies of
 /// the tests remain.
 fn without_tests(mut sources: Sources, course: &Course, package: &Package) -> Sources {
+    // The course's tests need the helpers in the solution's test code.
+    if !package.suite.test_work.helpers.is_empty() {
+        return sources;
+    }
+
     let folder = format!("reference/{}", package.exercise.id);
     let solution = CrateCode::read(course, &folder, &package.suite);
 

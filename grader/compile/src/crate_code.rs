@@ -6,7 +6,6 @@ use moulinette_course::Course;
 use moulinette_course::source_edit::{Patch, patch};
 use moulinette_course::suite::Suite;
 use moulinette_model::ids::ExerciseId;
-use moulinette_submission::cfg::{Cfg, host_triple};
 use moulinette_submission::modules;
 
 /// The Rust files in the `src/` of one crate of the course. Paths are relative to the crate.
@@ -20,22 +19,18 @@ pub struct CrateCode {
     pub modules: BTreeSet<String>,
 }
 
-/// Returns the `cfg` options of a build of the exercise with the default features and debug
-/// assertions.
-pub fn cfg(suite: &Suite) -> Cfg {
-    let features: Vec<&str> = suite.features.iter().map(String::as_str).collect();
-    Cfg::new(&host_triple(), &features, true).with_options(&suite.cargo.cfg)
-}
-
 impl CrateCode {
     /// Reads the Rust files in `src/` of the crate in the course's `folder`, such as
     /// `reference/ex00`, and separates the ordinary code from the unit tests. `suite` gives the
     /// crate's targets and features.
     pub fn read(course: &Course, folder: &str, suite: &Suite) -> Self {
-        let mut texts = course.texts(folder);
+        Self::split(course.texts(folder), suite)
+    }
+
+    fn split(mut texts: BTreeMap<String, String>, suite: &Suite) -> Self {
         texts.retain(|path, _| path.starts_with("src/") && path.ends_with(".rs"));
 
-        let cfg = cfg(suite);
+        let cfg = suite.cfg();
 
         // Find the test items in the modules of the library and the programs. A cut is an edit that
         // deletes one test item. `cuts_by_file` gets a list for each file with ordinary code, even
@@ -72,11 +67,15 @@ impl CrateCode {
         split
     }
 
-    /// Reads the code of the exercise `id`'s solution: its `src/`, and its work in test files.
+    /// Reads the code of the exercise `id`'s solution: its `src/`, and its work in test code.
     pub fn of_solution(course: &Course, id: &ExerciseId, suite: &Suite) -> Self {
-        let mut solution = Self::read(course, &format!("reference/{id}"), suite);
-        for (path, file) in &suite.test_work.files {
-            solution.code.insert(path.clone(), file.code.clone());
+        let work = &suite.test_work;
+        let mut texts = course.texts(&format!("reference/{id}"));
+        texts.extend(work.without_helpers.clone());
+
+        let mut solution = Self::split(texts, suite);
+        for (path, file) in work.files.iter().chain(&work.helpers) {
+            *solution.code.entry(path.clone()).or_default() += &file.code;
         }
         solution
     }

@@ -148,11 +148,9 @@ fn run_probe(
         let messages = builder.check_probe(&probe.source(decoys), crates)?;
         Ok(probe.mismatches(&messages))
     };
-    let not_compared = || Ok(vec![note(msg!("signature-not-compared"))]);
 
-    let Some(mismatches) = find_mismatches(&BTreeSet::new())? else {
-        return not_compared();
-    };
+    // A comparison that the compiler cannot make says nothing about the student.
+    let mismatches = find_mismatches(&BTreeSet::new())?.unwrap_or_default();
     if mismatches.is_empty() {
         return Ok(Vec::new());
     }
@@ -165,9 +163,7 @@ fn run_probe(
         decoys.extend(words(&mismatch.found));
         decoys.extend(words(&mismatch.expected));
     }
-    let Some(with_paths) = find_mismatches(&decoys)? else {
-        return not_compared();
-    };
+    let with_paths = find_mismatches(&decoys)?.unwrap_or_default();
 
     // `whole` is the same mismatch with full paths. `can_decide` returns whether the new type could
     // make an assertion pass whatever the value, for example because the student defined the type.

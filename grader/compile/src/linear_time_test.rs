@@ -67,6 +67,8 @@ const TEXTS: &[[&str; 4]] = &[
     ["", "#[macro_export] macro_rules! m {", "}", ""],
     ["", "cfg_select! { a => {} _ => {", "} }", ""],
     ["impl ", "long_name_", " {|fn f() { a; }", "}"],
+    ["", "m! { impl A for B {", "} }", ""],
+    ["use ", "long_name_", "::{|a,", "};"],
     ["struct S {", "aN: u8,", "", "}"],
 ];
 
@@ -206,7 +208,7 @@ fn rename_macros(sources: &Sources, text: &str) {
 
 fn merge_unit_tests(sources: &Sources, _: &str) {
     let reference = with_entry(TESTS.to_owned());
-    let tests = units::extract(&reference, ENTRY, &cfg(), |_| false).unwrap();
+    let tests = units::extract(&reference, ENTRY, &cfg(), BTreeSet::new(), |_| false).unwrap();
     let merge = Merge {
         tests: &tests,
         files: &sources.files,

@@ -52,7 +52,7 @@ mod identifiers;
 mod imports;
 mod losses;
 mod macros;
-mod outline;
+mod parts;
 mod round;
 mod scopes;
 mod token_text;
@@ -61,7 +61,7 @@ pub use editors::{Editable, Editors};
 use hits::Hit;
 pub use losses::{Disabled, Loss, Losses};
 use macros::Definition;
-use outline::{Kind, Outline};
+use parts::{Kind, Outline};
 use round::{Edited, Round};
 use scopes::{Removed, Scopes};
 

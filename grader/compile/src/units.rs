@@ -11,19 +11,17 @@
 //! An integration test in whose files students write code is joined with that code by a
 //! [`WorkMerge`].
 
-mod counterpart;
 mod extract;
 mod item_layout;
 mod merge;
 mod own_imports;
 mod placement;
-mod transplant;
 mod work_files;
 
+pub(crate) use extract::macros_of;
 pub use extract::{ExtractError, check_complete, extract};
 pub use merge::{Merge, Merged, clean, missing_module};
 pub use placement::Placement;
-pub use transplant::{replace_tests, starter_with_tests};
 pub use work_files::is_submitted_work;
 pub(crate) use work_files::{MergedWork, WorkMerge};
 

@@ -16,6 +16,10 @@ pub struct UnitTests {
     /// these macros too.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub tested_macros: BTreeSet<String>,
+    /// The paths of the modules in which students write helpers of the tests, and of the modules
+    /// around those. The student's module is kept, and gets the course's items one by one.
+    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
+    pub shared: BTreeSet<String>,
     /// The test-only Rust items in the solution's files, such as `mod tests`, in source order.
     pub items: Vec<TestItem>,
     /// The text of each module file that `items` declare, directly or indirectly, by path.

@@ -15,8 +15,8 @@
 //! public checks from a [`listing`] and the [`cases`], and [`discovery`], which finds the hidden
 //! ones. [`checks`] expands an exercise's `checks.rs` into the files of a judge.
 //!
-//! All crates of the grader read a `Cargo.toml` through [`manifest`], and find the files of modules
-//! through [`module_tree`].
+//! All crates of the grader read a `Cargo.toml` through [`manifest`], and Rust code through
+//! [`rust`].
 //!
 //! The other modules produce text from a course: [`translation`] and [`portable_manifest`] for
 //! students, and [`skeleton`] for its authors.
@@ -52,6 +52,7 @@ mod parts;
 mod path_crates;
 pub mod portable_manifest;
 pub mod published_starters;
+pub mod rust;
 pub mod skeleton;
 pub mod source_edit;
 pub mod suite;

@@ -2,7 +2,7 @@
 //!
 //! [`ModuleFolders`] holds the rules of the Rust Reference, "Module source filenames" and "The
 //! `path` attribute". [`Module`] applies the rules to the syntax trees of a course's code. A
-//! student's code may be nested too deeply to parse, so the crate `submission` applies the same
+//! student's code may be nested too deeply to parse, so [`crate::rust::modules`] applies the same
 //! rules to a flat list of tokens.
 
 use syn::punctuated::Punctuated;
@@ -15,10 +15,6 @@ mod folders;
 mod tests;
 
 pub use folders::{ModuleFile, ModuleFolders, other_module_file};
-
-/// The start of a `#[path]` that is relative to the package's folder. Only the grader writes such
-/// paths; see [`crate::extracted::UnitTests`].
-const CRATE_PREFIX: &str = "$crate/";
 
 /// A function that returns the items of the file with a given path, or `None` if the file is
 /// missing or invalid.
@@ -56,19 +52,6 @@ impl Module {
             folders: ModuleFolders::beside(file),
             enclosing_files: vec![file.to_owned()],
         })
-    }
-
-    /// Returns the module `path` with `items` that were copied out of their file. Each `mod name;`
-    /// among the items needs a `#[path]` that starts with `$crate/`.
-    pub(crate) fn of_copied_items(path: &str, items: Vec<Item>) -> Self {
-        Self {
-            path: path.to_owned(),
-            file: String::new(),
-            is_inline: true,
-            items,
-            folders: ModuleFolders::beside(""),
-            enclosing_files: Vec::new(),
-        }
     }
 
     /// Reads the direct submodules, in the order of their declarations.
@@ -121,15 +104,7 @@ impl Module {
         path_attribute: Option<&str>,
         parse_file: ParseFile<'_>,
     ) -> Option<Self> {
-        // A path that starts with `$crate/` was written by the grader, and is relative to the
-        // folder of the Cargo package. Any other declaration is resolved from this module's
-        // folders, as in rustc.
-        let candidates = match path_attribute.and_then(|path| path.strip_prefix(CRATE_PREFIX)) {
-            Some(in_package) => ModuleFolders::beside("").files_of(name, Some(in_package)),
-            None => self.folders.files_of(name, path_attribute),
-        };
-
-        for ModuleFile { path, folders } in candidates {
+        for ModuleFile { path, folders } in self.folders.files_of(name, path_attribute) {
             // A module in the file of one of its own ancestors would nest without end.
             if self.enclosing_files.contains(&path) {
                 continue;

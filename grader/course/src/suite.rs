@@ -12,6 +12,7 @@ use super::cases::Case;
 use super::diagnostic::Diagnostic;
 use super::extracted::{Example, UnitTests};
 use super::listing::{Listed, Listing, TargetKind};
+use super::rust::cfg::{Cfg, host_triple};
 use super::test_work::{CrateFiles, TestWork};
 use super::{Course, discovery};
 use moulinette_model::advise;
@@ -25,10 +26,10 @@ mod checks;
 mod cut;
 mod dependencies;
 mod files;
-mod outline;
 mod places;
 mod skip;
 mod targets;
+mod test_index;
 mod undecided;
 
 pub use checks::COMPILES;
@@ -76,7 +77,7 @@ pub struct Suite {
     /// The root files of the integration tests that have one of the `work_files` as a module.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub work_roots: BTreeSet<String>,
-    /// The solution's code in the files of integration tests. Empty in a handout.
+    /// The solution's code beside the tests. Empty in a handout.
     #[serde(skip)]
     pub test_work: TestWork,
     /// The `undecided` files that are below a secret folder and that the starter lacks. Students
@@ -169,10 +170,10 @@ impl Suite {
         let mut crates = files::Crates::read(course, exercise)?;
 
         let mut suite = targets::read(course, exercise, &crates.reference)?;
-        crates.work = crates.find_test_work(&suite.targets);
+        suite.cargo = exercise.cargo.clone();
+        crates.work = crates.find_test_work(&suite);
         suite.set_test_work(&crates.work, exercise);
         suite.optional_fields = exercise.tests.optional_fields;
-        suite.cargo = exercise.cargo.clone();
         suite.undecided = crates.undecided(&suite.targets);
         suite.in_secret_folders = suite.undecided.clone();
         suite
@@ -468,6 +469,12 @@ impl Suite {
             .iter()
             .flat_map(|listed| &listed.tests);
         tests.any(|test| format!("{test}::").starts_with(&prefix))
+    }
+
+    /// Returns the `cfg` options of a build with the default features and debug assertions.
+    pub fn cfg(&self) -> Cfg {
+        let features: Vec<&str> = self.features.iter().map(String::as_str).collect();
+        Cfg::new(&host_triple(), &features, true).with_options(&self.cargo.cfg)
     }
 
     /// Returns the library target, or `None` if the exercise has only programs.

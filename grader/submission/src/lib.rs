@@ -15,29 +15,26 @@
 //!
 //! - [`student_manifest`] derives the compiler's settings from Cargo.toml.
 //! - [`targets`] finds the library and the programs.
-//! - [`tokens`] splits Rust code into tokens. [`cfg`](mod@cfg) and [`modules`] read conditional
-//!   compilation and the module tree from them.
 //! - `completion` adds the starter's files to an upload that has only some.
 //! - [`rewrite`] edits the copy that the compiler sees, and [`suppressions`] those for clippy and
 //!   rustfmt.
-//! - [`outline`] finds the functions and statements that lints compare with the starter's.
+//! - [`fragments`] finds the functions and statements that lints compare with the starter's.
 
 pub mod archive;
-pub mod cfg;
 mod completion;
 #[cfg(test)]
 mod fixtures;
+pub mod fragments;
 pub mod load;
 mod locate;
-pub mod modules;
-pub mod outline;
 pub mod policy;
 pub mod rewrite;
 pub mod sources;
 pub mod student_manifest;
 pub mod suppressions;
 mod targets;
-pub mod tokens;
+
+pub use moulinette_course::rust::{cfg, modules, tokens};
 
 /// Returns whether a read failed because of the host, and not because of the upload's contents.
 fn is_host_fault(error: &std::io::Error) -> bool {

@@ -6,6 +6,8 @@ use moulinette_course::hash_file;
 use moulinette_model::message::Message;
 use moulinette_model::verdict::{Finding, FindingKind};
 
+pub use moulinette_course::rust::tokens::words;
+
 /// The files that a submission of one exercise may need for its build. Paths are relative to the
 /// exercise's folder.
 ///
@@ -107,10 +109,4 @@ pub fn normalize(path: &str) -> Option<String> {
 /// Returns the last component of a path with `/` between folders.
 pub(super) fn file_name(path: &str) -> &str {
     path.rsplit('/').next().unwrap_or(path)
-}
-
-/// Splits a text into runs of letters, digits and underscores.
-pub fn words(text: &str) -> impl Iterator<Item = &str> {
-    text.split(|c: char| !c.is_alphanumeric() && c != '_')
-        .filter(|word| !word.is_empty())
 }

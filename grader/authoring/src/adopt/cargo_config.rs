@@ -11,9 +11,9 @@ use toml::{Table, Value};
 
 use super::AdoptError;
 use super::crates::Pair;
-use super::differences::host_cfg;
 use super::error::CrateError;
 use moulinette_course::cargo_config;
+use moulinette_course::rust::cfg::Cfg;
 use moulinette_model::cargo_config::{CargoConfig, Variable};
 use moulinette_submission::cfg::host_triple;
 
@@ -239,7 +239,7 @@ fn merged_flags(files: &[ConfigFile], keys: &[&str]) -> Vec<String> {
 /// `PLATFORM`.
 fn host_targets(file: &Table) -> impl Iterator<Item = (&String, &Value)> {
     entries(file.get("target"))
-        .filter(|(platform, _)| **platform == host_triple() || host_cfg().matches_target(platform))
+        .filter(|(platform, _)| **platform == host_triple() || Cfg::host().matches_target(platform))
 }
 
 /// Joins each flag with the words that follow it, so that `--cfg` and `loom` become `--cfg loom`.

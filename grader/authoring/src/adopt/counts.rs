@@ -8,7 +8,6 @@ use crate::verify::lazy::Best;
 use moulinette_course::Course;
 use moulinette_course::catalog::Package;
 use moulinette_course::listing::TargetKind;
-use moulinette_course::suite::Test;
 use moulinette_model::ids::CheckId;
 
 /// The numbers of an exercise's tests, and the other results of its trial that the summary shows.
@@ -30,9 +29,6 @@ pub(super) struct Counts {
     pub(super) passed_by_starter: BTreeSet<CheckId>,
     /// Whether the starter fails a test or a case that is no unit test.
     pub(super) has_work_without_unit_tests: bool,
-    /// Whether students write code in test files, and the starter also fails a test of another test
-    /// program.
-    pub(super) has_work_in_and_outside_tests: bool,
     /// The tests that need an item which students cannot know of.
     pub(super) unknown_items: UnknownItems,
     /// The wholly lazy solution with the highest mark, if the exercise has any.
@@ -92,14 +88,6 @@ impl Counts {
 
         let cases = suite.graded_cases().count();
 
-        let is_beside_work = |test: &&Test| {
-            let target = test.program.and_then(|it| suite.target(&programs[it]));
-            target.is_some_and(|target| suite.work_roots.contains(&target.path))
-        };
-        let mut other_tests = suite.tests.iter().filter(|test| !is_beside_work(test));
-        let has_work_in_and_outside_tests =
-            !suite.work_roots.is_empty() && other_tests.any(|test| is_work(&test.id));
-
         let places = suite.places();
         let mut groups = Vec::from_iter(suite.groups());
         groups.retain(|group| places.get(group).is_some_and(|ids| ids.iter().any(is_work)));
@@ -115,7 +103,6 @@ impl Counts {
             starter_passes: passed.map(BTreeSet::len),
             passed_by_starter,
             has_work_without_unit_tests,
-            has_work_in_and_outside_tests,
             unknown_items: UnknownItems::new(),
             lazy: None,
             unlisted_warning: suite.describe_unlisted(course, &package.exercise.id),

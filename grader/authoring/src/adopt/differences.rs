@@ -8,16 +8,17 @@ use std::collections::BTreeMap;
 use super::Files;
 use super::crate_copy::is_test_file;
 use super::crates::Crate;
-use crate::test_merge::significant_tokens;
+use moulinette_course::item_path::join;
+use moulinette_course::rust::tokens::compact;
 use moulinette_course::test_work::TestWork;
-use moulinette_submission::cfg::{Cfg, host_triple};
+use moulinette_submission::cfg::{Cfg, has_test_attribute};
 use moulinette_submission::modules::{self, Module};
 
 /// The ways in which the tests of a solution differ from the tests of its starter.
 pub(super) struct Differences {
     /// Whether the starter has a test file or unit tests that the solution changes.
     pub(super) changes_tests: bool,
-    /// For each file, the names of the test items whose code differs between the starter and the
+    /// For each file, the names of the test functions whose code differs between the starter and the
     /// solution.
     pub(super) changed_tests: BTreeMap<String, Vec<String>>,
     /// Whether the starter shows students any unit test.
@@ -43,7 +44,7 @@ impl Differences {
         let graded = Items::read(solution, reference);
 
         let changes_unit_tests = !shown.tests.is_empty() && shown.tests != graded.tests;
-        let changed_tests = changed_tests(solution, template, reference);
+        let changed_tests = changed_tests(template, reference);
 
         // The starter may have unit tests in a module that it does not declare yet.
         let mut sources = template.clone();
@@ -59,99 +60,46 @@ impl Differences {
             adds_test_files: reference
                 .keys()
                 .any(|path| is_test_file(path) && !template.contains_key(path)),
-            changes_code: shown.code != graded.code || !work.files.is_empty(),
+            changes_code: shown.code != graded.code
+                || !work.files.is_empty()
+                || !work.helpers.is_empty(),
         }
     }
 }
 
-/// Returns, by file, the names of the test items whose code differs between the starter's files,
-/// `template`, and the solution's files, `reference`. A test item is a test or any other item that
-/// only tests use. The crate `solution` supplies the root files, such as `src/lib.rs`.
+/// Returns, by file, the names of the test functions whose code differs between the starter's
+/// files, `template`, and the solution's files, `reference`.
 ///
 /// Files are compared one by one, because the starter may not declare all its modules yet.
-fn changed_tests(
-    solution: &Crate,
-    template: &Files,
-    reference: &Files,
-) -> BTreeMap<String, Vec<String>> {
-    // Students are shown the starter's tests, but are graded with the solution's tests.
+fn changed_tests(template: &Files, reference: &Files) -> BTreeMap<String, Vec<String>> {
     let shown_texts = rust_texts(template);
-    let graded_texts = rust_texts(reference);
-
-    // Find out for each file whether all its items are for tests, as in a `#[cfg(test)] mod
-    // tests;`. The first module that is listed for a file is the file's top level, and decides.
-    let mut holds_only_tests = BTreeMap::new();
-    for root in solution.roots() {
-        for module in modules::read(&graded_texts, &root, &host_cfg()) {
-            holds_only_tests
-                .entry(module.file)
-                .or_insert(module.is_test);
-        }
-    }
 
     let mut changed = BTreeMap::new();
-    for (path, graded_text) in &graded_texts {
-        // Outside `tests/`, a file that belongs to no module is not compiled. In `tests/`, changed
-        // code beside the tests is the student's work, and is graded.
-        let is_test_file = match holds_only_tests.get(path) {
-            Some(is_test) => *is_test,
-            None if path.starts_with("tests/") => false,
-            None => continue,
-        };
-        let Some(shown_text) = shown_texts.get(path) else {
-            continue;
-        };
-        if shown_text == graded_text {
-            continue;
-        }
-
-        // Compare the items of the same name by their tokens, so that formatting does not count.
-        let shown_items = test_items(shown_text, is_test_file);
-        let mut names = Vec::new();
-        for (name, graded_code) in test_items(graded_text, is_test_file) {
-            if let Some(shown_code) = shown_items.get(&name)
-                && *shown_code != graded_code
-            {
-                names.push(name);
-            }
-        }
-        if !names.is_empty() {
-            changed.insert(path.clone(), names);
+    for (path, text) in rust_texts(reference) {
+        let shown = test_functions(shown_texts.get(&path).map_or("", String::as_str));
+        let mut graded = test_functions(&text);
+        graded.retain(|name, code| shown.get(name).is_some_and(|other| other != code));
+        if !graded.is_empty() {
+            changed.insert(path, graded.into_keys().collect());
         }
     }
     changed
 }
 
-/// Returns the tokens of each named test item in the `text` of one file, by the item's path in that
-/// file, such as `tests::adds`. If `is_test_file` is set, every item counts as a test item.
-fn test_items(text: &str, is_test_file: bool) -> BTreeMap<String, Vec<String>> {
-    let mut items = BTreeMap::new();
-    for module in inline_modules(text) {
-        for item in &module.items {
-            let is_test = is_test_file || module.is_test || item.is_test;
-            let is_named = !matches!(item.name.as_str(), "" | "*");
-            if is_test && is_named && item.keyword != "mod" {
-                let path = format!("{}::{}", module.path, item.name);
-                let code = significant_tokens(&text[item.bytes.clone()]);
-                items.insert(path.trim_start_matches(':').to_owned(), code);
-            }
+/// Returns the compact code of each test function in the file `text`, by its path in that file.
+fn test_functions(text: &str) -> BTreeMap<String, String> {
+    let mut tests = BTreeMap::new();
+    for module in modules::of_file(text, Cfg::host()) {
+        for item in module.items.into_iter().filter(|it| it.is_test_function) {
+            tests.insert(join(&module.path, &item.name), compact(&text[item.bytes]));
         }
     }
-    items
-}
-
-/// Returns the top level of one file and the modules that are written inline in it.
-fn inline_modules(text: &str) -> Vec<Module> {
-    const ROOT: &str = "lib.rs";
-    let files = BTreeMap::from([(ROOT.to_owned(), text.to_owned())]);
-    modules::read(&files, ROOT, &host_cfg())
+    tests
 }
 
 /// Returns whether any of `files` has a test function, even in a module that is not declared.
 pub(super) fn has_test_functions(files: &Files) -> bool {
-    let texts = rust_texts(files);
-    let mut modules = texts.values().flat_map(|text| inline_modules(text));
-    modules.any(|module| module.items.iter().any(|item| item.is_test_function))
+    rust_texts(files).values().any(|it| has_test_attribute(it))
 }
 
 /// Returns whether some file in `tests/` exists in both crates with different contents.
@@ -184,7 +132,7 @@ impl Items {
         let texts = rust_texts(files);
         let mut items = Self::default();
         for root in solution.roots() {
-            for module in modules::read(&texts, &root, &host_cfg()) {
+            for module in modules::read(&texts, &root, Cfg::host()) {
                 items.add(&module, &texts[&module.file]);
             }
         }
@@ -262,18 +210,13 @@ pub(super) fn rust_texts(files: &Files) -> BTreeMap<String, String> {
     texts
 }
 
-/// Returns the `cfg` options of a debug build for this host, without features.
-pub(super) fn host_cfg() -> Cfg {
-    Cfg::new(&host_triple(), &[], true)
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
 
     #[test]
     fn layout_comments_and_ignore_do_not_change_a_test() {
-        let read = |text: &str| test_items(text, false);
+        let read = test_functions;
         let original = read("fn code() {} mod tests { #[test] #[ignore] fn t() { f(1, &a); } }");
 
         let formatted =

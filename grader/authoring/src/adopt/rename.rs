@@ -9,8 +9,9 @@ use std::ops::Range;
 use super::Files;
 use super::crate_copy::CrateCopy;
 use super::crates::{Crate, Pair};
-use super::differences::{host_cfg, rust_texts};
+use super::differences::rust_texts;
 use moulinette_course::manifest::{DependencyKind, Manifest, TargetList};
+use moulinette_course::rust::cfg::Cfg;
 use moulinette_course::source_edit::patch;
 use moulinette_submission::modules;
 use moulinette_submission::tokens::{Kind, Tokens, with_lexer};
@@ -166,7 +167,7 @@ fn rename_library(files: &mut Files, root: &str, old: &str, new: &str) {
     if old == new {
         return;
     }
-    let modules = modules::read(&rust_texts(files), root, &host_cfg());
+    let modules = modules::read(&rust_texts(files), root, Cfg::host());
     let own_files: BTreeSet<String> = modules.into_iter().map(|module| module.file).collect();
 
     edit_texts(files, |path, text| {

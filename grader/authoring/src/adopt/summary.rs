@@ -82,13 +82,6 @@ impl Summary {
         lines.extend(exercise.notes.case_remarks.iter().cloned());
         lines.extend(counts.answer_remarks);
         lines.extend(counts.file_decisions);
-
-        // Without other work, following this advice would give the starter full marks.
-        if counts.has_work_in_and_outside_tests {
-            let advice = "if code in a test file is only a helper of the tests, move that code into \
-                          a test module, or add its file to `data` under `[tests]`";
-            lines.push(advice.to_owned());
-        }
         self.adopted.insert(id.clone(), lines.join(NEXT_LINE));
 
         self.groups.clone_from(&counts.groups);

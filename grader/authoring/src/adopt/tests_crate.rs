@@ -16,10 +16,11 @@ use cargo_metadata::Target;
 
 use super::crate_copy::CrateCopy;
 use super::crates::{Crate, Pair};
-use super::differences::{has_test_functions, host_cfg, rust_texts};
+use super::differences::{has_test_functions, rust_texts};
 use super::error::TestsError;
 use super::{AdoptError, Files, rename, standalone_manifest};
 use moulinette_course::manifest::{Manifest, TargetList};
+use moulinette_course::rust::cfg::Cfg;
 use moulinette_course::source_edit::patch;
 use moulinette_submission::modules;
 
@@ -221,7 +222,7 @@ impl<'c> MovedTests<'c> {
         // A library without test functions need not be a test program itself, if there are other
         // test programs.
         let mut library_files = Files::new();
-        for module in modules::read(&texts, &library_root, &host_cfg()) {
+        for module in modules::read(&texts, &library_root, Cfg::host()) {
             library_files.insert(module.file.clone(), self.files[&module.file].clone());
         }
         if self.roots.len() > 1 && !has_test_functions(&library_files) {
@@ -312,7 +313,7 @@ fn test_name(path: &str) -> Option<&str> {
 
 /// Returns whether the test program whose root file is `root` imports the crate `name`.
 fn imports_crate(texts: &BTreeMap<String, String>, root: &str, name: &str) -> bool {
-    let modules = modules::read(texts, root, &host_cfg());
+    let modules = modules::read(texts, root, Cfg::host());
     let mut module_texts = modules.iter().map(|module| &texts[&module.file]);
     module_texts.any(|text| !rename::find_imports(text, name).is_empty())
 }
@@ -358,7 +359,7 @@ fn localize_path(literal: &str, pair: &Pair) -> Option<&'static str> {
 /// Returns the text of the file `root` without its test items.
 fn without_tests(texts: &BTreeMap<String, String>, root: &str) -> String {
     let mut patches = Vec::new();
-    for module in modules::read(texts, root, &host_cfg()) {
+    for module in modules::read(texts, root, Cfg::host()) {
         if module.file == root && !module.is_test {
             let test_items = module.items.into_iter().filter(|item| item.is_test);
             patches.extend(test_items.map(|item| (item.bytes, String::new())));

@@ -8,11 +8,12 @@ use std::ops::Range;
 use std::path::{Path, PathBuf};
 
 use super::crates::{Crate, Pair};
-use super::differences::{host_cfg, rust_texts};
+use super::differences::rust_texts;
 use super::error::TestsError;
 use super::file_tree::read_files;
 use super::rename::literals;
 use super::{AdoptError, Files};
+use moulinette_course::rust::cfg::Cfg;
 use moulinette_course::source_edit::{Patch, patch};
 use moulinette_submission::modules::{self, Module};
 
@@ -156,7 +157,7 @@ impl Changes {
 
         // In each module of the solution that is not itself test code, the given test items, such
         // as `#[cfg(test)] mod tests`, replace its own.
-        for module in modules::read(solution, root, &host_cfg()) {
+        for module in modules::read(solution, root, Cfg::host()) {
             if !module.is_test {
                 let new_items = items_by_module.remove(&module.path).unwrap_or_default();
                 self.replace_items(&module, &solution[&module.file], &new_items);
@@ -184,7 +185,7 @@ impl Changes {
         root: &str,
         given: &'g Texts,
     ) -> BTreeMap<String, Vec<&'g str>> {
-        let modules = modules::read(given, root, &host_cfg());
+        let modules = modules::read(given, root, Cfg::host());
 
         let mut items_by_module = BTreeMap::new();
         for module in &modules {

@@ -2,20 +2,24 @@
 
 use super::Files;
 use super::crates::Crate;
-use moulinette_compile::units::replace_tests;
-use moulinette_course::test_work::{CrateFiles, TestWork};
+use crate::test_merge::replace_tests;
+use moulinette_course::rust::cfg::Cfg;
+use moulinette_course::test_work::{CrateFiles, Roots, TestWork};
 
-/// Compares the integration tests in the starter's files with those in the solution's files. The
+/// Compares the test code in the starter's files with that in the solution's files. The
 /// crate `solution` supplies the root files of the tests.
 pub(super) fn find(solution: &Crate, starter_files: &Files, solution_files: &Files) -> TestWork {
-    let roots = solution.test_roots();
-    let roots: Vec<&str> = roots.iter().map(String::as_str).collect();
+    let roots = Roots {
+        units: solution.roots(),
+        tests: solution.test_roots(),
+    };
 
     let is_published = |_: &str| false;
     TestWork::find(
         &roots,
         &borrow(solution_files),
         &borrow(starter_files),
+        Cfg::host(),
         &is_published,
     )
 }
@@ -30,9 +34,12 @@ fn borrow(files: &Files) -> CrateFiles<'_> {
 /// Puts the solution's `work` back into `reference`, after other tests have replaced the test files
 /// of the `solution`. A work file then has the solution's code with those other tests.
 pub(super) fn restore(work: &TestWork, solution: &Files, reference: &mut Files) {
-    for (path, own) in solution.iter().filter(|(path, _)| work.contains(path)) {
+    for (path, own) in solution
+        .iter()
+        .filter(|(path, _)| work.contains(path) || work.helpers.contains_key(*path))
+    {
         let restored = match reference.get(path) {
-            Some(given) if given != own && work.files.contains_key(path) => {
+            Some(given) if given != own && !work.included.contains(path) => {
                 let code = String::from_utf8_lossy(own);
                 replace_tests(&code, &String::from_utf8_lossy(given)).into_bytes()
             }

@@ -6,7 +6,7 @@ use super::HandoutError;
 use super::writer::Writer;
 use crate::repository::lockfile;
 use crate::statement;
-use moulinette_compile::units;
+use crate::test_merge::starter_with_tests;
 use moulinette_course::catalog::Package;
 use moulinette_course::portable_manifest::PortableManifest;
 use moulinette_course::published_starters;
@@ -161,7 +161,7 @@ impl Crates {
             let name = &path[folder.len() + 1..];
             if !package.suite.cut.contains(name) {
                 self.files.insert(path.to_owned(), bytes.to_vec());
-            } else if let Some(text) = units::starter_with_tests(&package.suite, name, bytes) {
+            } else if let Some(text) = starter_with_tests(&package.suite, name, bytes) {
                 // Students need the starter's code of this file, but only this assignment's tests.
                 self.files.insert(path.to_owned(), text.into_bytes());
             }

@@ -4,8 +4,7 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-use proc_macro2::Delimiter;
-
+use moulinette_course::rust::{cfg::Cfg, items};
 use moulinette_submission::tokens::{self, Tokens, with_lexer};
 
 // All lengths are in bytes, without white space.
@@ -82,8 +81,13 @@ impl Passages {
     /// The code is cut twice: the whole file into long passages, and each function into shorter
     /// ones, so that a single copied function is found too.
     pub(super) fn add_code(&mut self, source: &str, code: &str) {
-        // Find the byte ranges of the functions and of the long literals.
-        let outline = with_lexer(|| Outline::read(code));
+        let (items, literals) = with_lexer(|| {
+            let tokens = Tokens::read(code);
+            (
+                items::of_tokens(&tokens, Cfg::host()),
+                find_long_literals(&tokens),
+            )
+        });
 
         // A stretch of code is represented by the offsets of its bytes that are not white space.
         let bytes = code.as_bytes();
@@ -92,10 +96,14 @@ impl Passages {
         // List the stretches to cut, each with the length of its longest passage. A short function
         // body could occur anywhere, so it is taken together with its signature.
         let mut stretches = vec![(Kind::Code, offsets.as_slice(), MAX_OF_CODE)];
-        for function in &outline.functions {
-            let mut stretch = offsets_within(&offsets, &function.body);
+        for (item, _) in items::walk(&items) {
+            let (Some(body), "fn" | "macro_rules") = (&item.body, item.keyword.as_str()) else {
+                continue;
+            };
+
+            let mut stretch = offsets_within(&offsets, &(body.start + 1..body.end - 1));
             if stretch.len() < MIN_ALONE {
-                stretch = offsets_within(&offsets, &function.whole);
+                stretch = offsets_within(&offsets, &(item.keyword_start..body.end));
             }
             stretches.push((Kind::Function, stretch, MAX_OF_BODY));
         }
@@ -106,7 +114,7 @@ impl Passages {
 
                 // Files of expected output rightly repeat the solution's strings and numbers. So
                 // leave out a piece that lies inside one literal, or has no letter.
-                let is_inside_literal = is_in_one(piece, &outline.literals);
+                let is_inside_literal = is_in_one(piece, &literals);
                 let has_letter = text.iter().any(u8::is_ascii_alphabetic);
                 if text.len() >= MIN_LENGTH && has_letter && !is_inside_literal {
                     self.add(kind, source, text);
@@ -215,56 +223,11 @@ fn is_in_one(offsets: &[usize], ranges: &[Range<usize>]) -> bool {
     ranges.any(|range| range.contains(first) && range.contains(last))
 }
 
-/// The byte ranges of the functions and of the long literals in one Rust file.
-#[derive(Default)]
-struct Outline {
-    functions: Vec<Function>,
-    literals: Vec<Range<usize>>,
-}
-
-struct Function {
-    /// The byte range from the keyword `fn` to the closing brace.
-    whole: Range<usize>,
-    /// The byte range between the braces.
-    body: Range<usize>,
-}
-
-impl Outline {
-    fn read(code: &str) -> Self {
-        let tokens = Tokens::read(code);
-        let mut outline = Self::default();
-        for at in 0..tokens.len() {
-            if let Some(tokens::Kind::Literal(text)) = tokens.kind(at)
-                && text.len() >= MIN_LENGTH
-            {
-                outline.literals.push(tokens.span(at).byte_range());
-            }
-            outline.functions.extend(Function::read(&tokens, at));
-        }
-        outline
-    }
-}
-
-impl Function {
-    /// Returns the function whose keyword `fn` is the token with the index `at`. Returns `None` if
-    /// that token starts no function with a body.
-    fn read(tokens: &Tokens, at: usize) -> Option<Self> {
-        if tokens.keyword(at) != Some("fn") || tokens.word(at + 1).is_none() {
-            return None;
-        }
-
-        let bytes = |index: usize| tokens.span(index).byte_range();
-        for next in tokens.siblings(at) {
-            if tokens.punct(next, ';') {
-                break;
-            }
-            if let Some((Delimiter::Brace, close)) = tokens.group(next) {
-                return Some(Self {
-                    whole: bytes(at).start..bytes(close).end,
-                    body: bytes(next).end..bytes(close).start,
-                });
-            }
-        }
-        None
-    }
+/// Returns the byte range of each literal that could hold a passage.
+fn find_long_literals(tokens: &Tokens) -> Vec<Range<usize>> {
+    let is_literal = |at: &usize| matches!(tokens.kind(*at), Some(tokens::Kind::Literal(_)));
+    let literals = (0..tokens.len())
+        .filter(is_literal)
+        .map(|at| tokens.bytes(at));
+    literals.filter(|bytes| bytes.len() >= MIN_LENGTH).collect()
 }

@@ -179,11 +179,11 @@ pub fn describe_files(course: &Course, package: &Package) -> Vec<String> {
     lines
 }
 
-/// Returns a heading and a line for each test file in which students write code, with the items
+/// Returns a heading and a line for each file in whose test code students write, with the items
 /// that the solution adds or changes there. Returns no lines if there is no such file.
 fn describe_work(suite: &Suite) -> Vec<String> {
     let mut lines = Vec::new();
-    for (path, file) in &suite.test_work.files {
+    for (path, file) in suite.test_work.files.iter().chain(&suite.test_work.helpers) {
         lines.push(format!("  {path}: `{}`", file.items.join("`, `")));
     }
 
@@ -191,6 +191,10 @@ fn describe_work(suite: &Suite) -> Vec<String> {
         let heading = "private, since it is the students' work; they get these files with the \
                        starter's code and the graded tests:";
         lines.insert(0, heading.to_owned());
+
+        let warning = "a student could empty the assertions of such an item; to keep a helper of \
+                       the tests, give the starter the solution's version";
+        lines.push(warning.to_owned());
     }
     lines
 }

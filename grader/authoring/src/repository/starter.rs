@@ -6,8 +6,7 @@ use std::path::Path;
 use super::unit_tests::{self, Texts};
 use super::{Files, RepositoryError, doctests, lints, workspace};
 use crate::statement;
-use crate::test_merge::TestMerge;
-use moulinette_compile::{crate_code, units};
+use crate::test_merge::{TestMerge, starter_with_tests};
 use moulinette_course::catalog::{Catalog, Package};
 use moulinette_course::listing::TargetKind;
 use moulinette_course::portable_manifest::PortableManifest;
@@ -37,7 +36,7 @@ pub(super) fn files(
 
         // Students write code in this test file. They get the starter's code with the graded tests.
         let translated = translate(&translation, name, original);
-        if let Some(text) = units::starter_with_tests(&package.suite, name, &translated) {
+        if let Some(text) = starter_with_tests(&package.suite, name, &translated) {
             files.insert(path, text.into_bytes());
             continue;
         }
@@ -58,7 +57,7 @@ pub(super) fn files(
     for name in &package.suite.work_files {
         let path = format!("{id}/{name}");
         if !package.exercise.starter.files.contains_key(name)
-            && let Some(text) = units::starter_with_tests(&package.suite, name, b"")
+            && let Some(text) = starter_with_tests(&package.suite, name, b"")
         {
             files.insert(path, text.into_bytes());
         }
@@ -139,7 +138,7 @@ pub(super) fn test_merges(course: &Course, package: &Package) -> BTreeMap<String
     let mut merges = BTreeMap::new();
     for (path, is_test_file) in sources {
         let merge = TestMerge {
-            cfg: crate_code::cfg(suite),
+            cfg: suite.cfg(),
             is_test_file,
             is_starter: false,
         };

@@ -4,8 +4,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::test_merge::{File, INDENT, TestMerge};
-use moulinette_compile::crate_code;
+use crate::test_merge::{INDENT, TestMerge};
 use moulinette_course::extracted::TestItem;
 use moulinette_course::item_path::join;
 use moulinette_course::listing::Listed;
@@ -34,7 +33,7 @@ pub(super) fn add(starter: &mut Texts, suite: &Suite) {
             listed,
             is_withheld: find_withheld(suite, listed),
             has_secret_tests: records_of(suite, listed).any(|(_, it)| suite.is_secret(it)),
-            cfg: crate_code::cfg(suite),
+            cfg: suite.cfg(),
         };
         tests.add_items(starter, &target.path);
         tests.add_files(starter);
@@ -79,6 +78,8 @@ impl ProgramTests<'_> {
     fn add_items(&self, starter: &mut Texts, root: &str) {
         let modules = modules::read(starter, root, &self.cfg);
 
+        // The items of one module are merged together, so that calls of one macro are told apart.
+        let mut additions: BTreeMap<_, Vec<String>> = BTreeMap::new();
         for item in &self.listed.unit_tests.items {
             let Some((file, inline_path)) = find_place(item, &modules, starter) else {
                 continue;
@@ -93,8 +94,14 @@ impl ProgramTests<'_> {
                 code.insert_str(0, "#[cfg(test)]\n");
             }
 
+            additions.entry((file, inline_path)).or_default().push(code);
+        }
+
+        for ((file, inline_path), items) in additions {
+            let top = modules.iter().find(|module| module.file == file);
+            let merge = self.merge(top.is_some_and(|module| module.is_test));
             let own = starter.entry(file).or_default();
-            *own = self.merge(false).apply(own, &nest(&code, &inline_path));
+            *own = merge.apply(own, &nest(&items.join("\n\n"), &inline_path));
         }
     }
 
@@ -107,7 +114,7 @@ impl ProgramTests<'_> {
             let moved = other_module_file(path).and_then(|other| starter.remove(&other));
             let own = starter.remove(path).or(moved).unwrap_or_default();
 
-            let own_modules = File::read(&own, &self.cfg).modules;
+            let own_modules = modules::of_file(&own, &self.cfg);
             let is_placeholder = own_modules.iter().all(|module| module.items.is_empty());
             let merged = if is_placeholder {
                 given
@@ -135,7 +142,7 @@ impl ProgramTests<'_> {
         }
 
         let mut cuts = Vec::new();
-        for module in File::read(&restored, &self.cfg).modules {
+        for module in modules::of_file(&restored, &self.cfg) {
             for item in module.items.iter().filter(|item| item.is_test_function) {
                 if self.is_withheld(&join(&module.path, &item.name)) {
                     let start = restored[..item.bytes.start].trim_end().len();
@@ -204,7 +211,7 @@ fn has_moved(item: &TestItem, modules: &[Module]) -> bool {
     };
 
     let cfg = Cfg::new("", &[], true);
-    let wanted = function_names(&File::read(&item.text, &cfg).modules);
+    let wanted = function_names(&modules::of_file(&item.text, &cfg));
     let present = function_names(modules);
     !wanted.is_empty() && wanted.iter().all(|name| present.contains(name))
 }

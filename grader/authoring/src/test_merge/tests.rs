@@ -90,3 +90,19 @@ fn tests_are_added_after_comments_and_into_inline_modules() {
         format!("pub mod a {{\n    {test}\n}}")
     );
 }
+
+#[test]
+fn tests_are_replaced_and_the_other_code_stays() {
+    let starter = "use a::B;\nfn double() { todo!() }\n#[test] fn old() {}\nimpl A { fn a() {} }\n\
+        mod tests { /* #[test] fn t() {} */ }\n";
+    let tests = format!(
+        "use a::{{B, C}}; {PLACEHOLDER} mod tests {{ #[test] fn t() {{}} }} impl A {{fn a() {{}} fn b() {{}} }}"
+    );
+
+    let replaced = replace_tests(starter, &tests);
+
+    let expected = "use a::C;\nuse a::B;\nfn double() { todo!() }\n\nimpl A { fn a() {} }\n\
+        mod tests { #[test] fn t() {} }\n\nimpl A { fn b() {} }\n";
+    assert_eq!(replaced, expected);
+    assert_eq!(replace_tests(&replaced, &tests), replaced);
+}

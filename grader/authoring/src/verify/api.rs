@@ -6,6 +6,8 @@ use std::collections::BTreeSet;
 
 use syn::{Ident, ImplItem, Item, TraitItem, Visibility};
 
+use moulinette_course::rust::tokens::words;
+
 /// Returns the names of the reference's public items that occur in none of the `users`. `reference`
 /// holds the texts of the reference's files, and `users` the texts of the files that should use its
 /// API.
@@ -23,20 +25,12 @@ pub(super) fn unused(reference: &[String], users: &[String]) -> BTreeSet<String>
 
     let mut used = BTreeSet::new();
     for source in users {
-        used.extend(words(source));
+        used.extend(words(source).map(str::to_owned));
     }
     public.difference(&used).cloned().collect()
 }
 
-/// Returns everything in `text` that could be an identifier, even in comments and strings.
-fn words(text: &str) -> BTreeSet<String> {
-    text.split(|c: char| !c.is_alphanumeric() && c != '_')
-        .filter(|word| !word.is_empty())
-        .map(str::to_owned)
-        .collect()
-}
-
-pub(super) fn is_public(visibility: &Visibility) -> bool {
+fn is_public(visibility: &Visibility) -> bool {
     matches!(visibility, Visibility::Public(_))
 }
 

@@ -3,10 +3,10 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-use syn::{Block, ImplItem, Item, ItemImpl, ItemTrait, Signature, TraitItem, Type};
-
-use super::api::is_public;
-use super::outline;
+use moulinette_course::item_path::join;
+use moulinette_course::rust::cfg::Cfg;
+use moulinette_course::rust::items::{self, Item};
+use moulinette_course::rust::tokens::words;
 use moulinette_submission::load::Sources;
 
 /// Identifies the same function in the starter and in another implementation of the crate.
@@ -27,29 +27,6 @@ struct Function {
 }
 
 impl Function {
-    /// Describes the function with this `signature` and `body`. For a method, `owner` is the name
-    /// of the type or trait that has the method, and `of_trait` is the trait that the `impl` block
-    /// implements, if any.
-    fn new(
-        owner: Option<&str>,
-        of_trait: Option<&str>,
-        signature: &Signature,
-        body: &Block,
-    ) -> Self {
-        let name = match owner {
-            Some(owner) => format!("{owner}::{}", signature.ident),
-            None => signature.ident.to_string(),
-        };
-        Self {
-            id: FunctionId {
-                name,
-                of_trait: of_trait.map(str::to_owned),
-            },
-            body: outline::byte_range(body),
-            returns_impl_trait: outline::returns_impl_trait(signature),
-        }
-    }
-
     /// Returns the source of a body that panics, to replace the function's body. `text` is the
     /// source file that contains the function.
     fn stub(&self, text: &str) -> String {
@@ -101,80 +78,29 @@ pub(super) fn stub_others(sources: &Sources, starter: &Sources, core: &[String])
     stubbed
 }
 
-/// Returns the functions of the API in one file, in order. A file with a syntax error has none, and
-/// the compiler reports that error.
+/// Returns the functions of the API in one file, in order.
 fn functions(text: &str) -> Vec<Function> {
-    match syn::parse_file(text) {
-        Ok(file) => functions_of_items(&file.items),
-        Err(_) => Vec::new(),
-    }
-}
-
-fn functions_of_items(items: &[Item]) -> Vec<Function> {
     let mut functions = Vec::new();
-    for item in items {
-        match item {
-            Item::Fn(function) if is_public(&function.vis) => {
-                functions.push(Function::new(None, None, &function.sig, &function.block));
-            }
-            Item::Mod(module) => {
-                if let Some((_, inner_items)) = &module.content {
-                    functions.extend(functions_of_items(inner_items));
-                }
-            }
-            Item::Impl(block) => functions.extend(methods_of_impl(block)),
-            Item::Trait(definition) => functions.extend(provided_methods(definition)),
-            _ => {}
-        }
+    for (item, parent) in items::walk(&items::read(text, Cfg::host())) {
+        let of_trait = parent.and_then(|block| block.trait_name.clone());
+        let is_api = item.keyword == "fn" && (item.visibility == "pub" || of_trait.is_some());
+        let Some(body) = item.body.clone().filter(|_| is_api) else {
+            continue;
+        };
+
+        let name = join(
+            parent.and_then(Item::owner_name).unwrap_or_default(),
+            &item.name,
+        );
+        let signature = &text[item.keyword_start..body.start];
+        let (_, output) = signature.split_once("->").unwrap_or_default();
+        functions.push(Function {
+            id: FunctionId { name, of_trait },
+            body,
+            returns_impl_trait: words(output).any(|word| word == "impl"),
+        });
     }
     functions
-}
-
-/// Returns the public methods of an `impl` block, or all its methods if the block implements a
-/// trait.
-fn methods_of_impl(block: &ItemImpl) -> Vec<Function> {
-    let Type::Path(self_type) = &*block.self_ty else {
-        return Vec::new();
-    };
-    let type_name = last_segment(&self_type.path);
-    let trait_name = block
-        .trait_
-        .as_ref()
-        .and_then(|(path, _)| last_segment(path));
-
-    let mut methods = Vec::new();
-    for item in &block.items {
-        if let ImplItem::Fn(method) = item
-            && (trait_name.is_some() || is_public(&method.vis))
-        {
-            methods.push(Function::new(
-                type_name.as_deref(),
-                trait_name.as_deref(),
-                &method.sig,
-                &method.block,
-            ));
-        }
-    }
-    methods
-}
-
-/// Returns the methods of a trait that have a body.
-fn provided_methods(definition: &ItemTrait) -> Vec<Function> {
-    let owner = definition.ident.to_string();
-    let mut methods = Vec::new();
-    for item in &definition.items {
-        if let TraitItem::Fn(method) = item
-            && let Some(body) = &method.default
-        {
-            methods.push(Function::new(Some(&owner), None, &method.sig, body));
-        }
-    }
-    methods
-}
-
-/// Returns the last name in `path`: `Display` for `fmt::Display`, and `Log` for `Log<T>`.
-fn last_segment(path: &syn::Path) -> Option<String> {
-    Some(path.segments.last()?.ident.to_string())
 }
 
 #[cfg(test)]

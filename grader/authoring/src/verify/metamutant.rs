@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 use std::ffi::OsString;
 use std::ops::Range;
 
-use super::outline::{Body, Outline};
+use super::function_bodies::{Bodies, Body};
 use moulinette_submission::load::Sources;
 
 mod assembly;
@@ -65,7 +65,7 @@ impl<'r> Metamutant<'r> {
     ) -> Self {
         let mut outlines = BTreeMap::new();
         for (file, text) in &base.files {
-            outlines.insert(file.as_str(), Outline::of(text));
+            outlines.insert(file.as_str(), Bodies::of(text));
         }
 
         let mut changes = BTreeMap::new();
@@ -180,7 +180,7 @@ impl<'r> Metamutant<'r> {
 ///
 /// `base` maps the path of each original file to its outline: the file's text, and the positions of
 /// its function bodies.
-fn find_changes(base: &BTreeMap<&str, Outline<'_>>, version: &Sources) -> Option<Vec<Change>> {
+fn find_changes(base: &BTreeMap<&str, Bodies<'_>>, version: &Sources) -> Option<Vec<Change>> {
     let has_same_files = base.keys().copied().eq(version.files.keys());
     if !has_same_files {
         return None;
@@ -192,7 +192,7 @@ fn find_changes(base: &BTreeMap<&str, Outline<'_>>, version: &Sources) -> Option
         if original.text == text {
             continue;
         }
-        let edited = Outline::of(text);
+        let edited = Bodies::of(text);
         // Compare the tokens outside the function bodies.
         if original.outside() != edited.outside() {
             return None;

@@ -9,7 +9,7 @@ use super::text::Text;
 use moulinette_model::lint::LintFinding;
 use moulinette_model::message::Message;
 use moulinette_submission::cfg::Cfg;
-use moulinette_submission::outline::{FragmentKind, Outline};
+use moulinette_submission::fragments::{FragmentKind, SplitFile};
 use moulinette_submission::sources::Sources;
 
 /// The source files of a submission, together with the starter that they are compared with.
@@ -24,7 +24,7 @@ pub(super) struct Code<'a> {
 /// One file of a submission.
 pub(super) struct File<'a> {
     pub(super) text: Text<'a>,
-    pub(super) outline: Outline,
+    pub(super) outline: SplitFile,
     /// The indices of the outline's fragments that the starter did not supply. A fragment is a
     /// small piece of code, such as a statement or a signature.
     own_fragments: Vec<usize>,
@@ -103,7 +103,7 @@ impl<'a> File<'a> {
     /// `unmatched` counts, by comparison key, the starter's fragments that have no copy in the
     /// submission yet. Each copy in this file lowers the count of its key by one.
     fn new(text: &'a str, cfg: &Cfg, unmatched: &mut BTreeMap<String, usize>) -> Self {
-        let outline = Outline::read(text, cfg);
+        let outline = SplitFile::read(text, cfg);
 
         let mut own_fragments = Vec::new();
         for (index, fragment) in outline.fragments.iter().enumerate() {

@@ -9,7 +9,7 @@ use super::code::Code;
 use super::dump::{Item, Kind, last_segment};
 use super::graph::{Graph, Limits, parent};
 use moulinette_model::lint::Lint;
-use moulinette_submission::outline::Definition;
+use moulinette_submission::fragments::Definition;
 
 /// Returns the items of `graph` that `lint` applies to.
 pub(super) fn find(lint: &Lint, graph: &Graph<'_>, code: &Code<'_>) -> Vec<usize> {

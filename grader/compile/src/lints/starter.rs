@@ -9,7 +9,7 @@ use moulinette_course::published_starters;
 use moulinette_course::translation::Translation;
 use moulinette_model::language::Language;
 use moulinette_submission::cfg::Cfg;
-use moulinette_submission::outline::{Fragment, FragmentKind, Outline};
+use moulinette_submission::fragments::{Fragment, FragmentKind, SplitFile};
 use moulinette_submission::sources::{Sources, words};
 use moulinette_submission::student_manifest::{self, StudentManifest};
 
@@ -95,7 +95,7 @@ impl Starter {
         let mut definitions: BTreeMap<String, usize> = BTreeMap::new();
         let mut keys = Vec::new();
         for text in &texts {
-            let outline = Outline::read(text, cfg);
+            let outline = SplitFile::read(text, cfg);
             for definition in outline.definitions.iter().filter(|it| it.is_enabled) {
                 *definitions.entry(definition.path()).or_default() += 1;
             }

@@ -6,7 +6,7 @@
 use std::path::Path;
 
 use super::macros::Definition;
-use super::outline::Outline;
+use super::parts::Outline;
 use super::scopes::Scopes;
 use super::{Editor, Losses, Module, Progress, Role};
 use crate::diagnostics::Message;

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::fmt;
 
 use super::Module;
-use super::outline::{Kind, Outline, Part};
+use super::parts::{Kind, Outline, Part};
 use crate::diagnostics::{Message, plain};
 
 /// Maximum length of a [`Loss`] message, in characters.

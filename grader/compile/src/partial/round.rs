@@ -13,7 +13,7 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use super::outline::Outline;
+use super::parts::Outline;
 use super::scopes::Removed;
 use super::{Editor, Loss};
 

@@ -16,7 +16,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::identifiers::{Identifier, Usage, is_capitalized};
-use super::outline::{Kind, Outline};
+use super::parts::{Kind, Outline};
 use super::{Loss, Module};
 
 /// The functions of the standard prelude.

@@ -12,6 +12,7 @@ use super::restrictions::{outside_file, unsafe_code, warn_of_unsafe_code, write_
 use super::test_program::is_test_data;
 use super::{BuildError, Builder, Compilation, Crates, Purpose, TestProgram, flag, write};
 use crate::diagnostics::{self, Message};
+use crate::macros::Macros;
 use crate::partial::Editable;
 use crate::units::{self, Merge, Merged};
 use moulinette_course::extracted::UnitTests;
@@ -50,16 +51,25 @@ impl Builder<'_> {
     ) -> Result<UnitTests, BuildError> {
         let secret = &self.suite.secret;
         let mut sources = reference.sources().clone();
+        let work = &self.suite.test_work;
+        sources.files.extend(work.without_helpers.clone());
         sources.files.retain(|path, _| !secret.contains(path));
 
         let is_provided = |path: &str| secret.contains(path) || is_test_data(reference, path);
-        units::extract(
+        let mut tests = units::extract(
             &sources,
             &target.path,
             &self.unit_cfg(reference),
+            work.shared.get(&target.path).cloned().unwrap_or_default(),
             is_provided,
         )
-        .map_err(|problem| self.checks_error(&problem.to_string(), Vec::new()))
+        .map_err(|problem| self.checks_error(&problem.to_string(), Vec::new()))?;
+
+        let of_students = Macros::of(work.helpers.values().map(|file| &file.code)).defined;
+        tests
+            .tested_macros
+            .extend(&of_students & &units::macros_of(&tests).called);
+        Ok(tests)
     }
 
     /// Compiles the `merged` sources into a test program, and disables the course's tests that do

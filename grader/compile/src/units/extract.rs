@@ -44,7 +44,7 @@ pub enum ExtractError {
 
 /// Copies the unit tests out of the reference `sources`, so that they can be inserted into
 /// submissions. Returns all code that exists only for tests in the crate whose root file is
-/// `entry`, under the conditions `cfg`.
+/// `entry`, under the conditions `cfg`. See [`UnitTests::shared`] for `shared`.
 ///
 /// `is_provided` takes the path of a file that the tests include, and tells whether the tests get
 /// that file in another way. Such a file needs no copy.
@@ -55,13 +55,18 @@ pub fn extract(
     sources: &Sources,
     entry: &str,
     cfg: &Cfg,
+    shared: BTreeSet<String>,
     is_provided: impl Fn(&str) -> bool,
 ) -> Result<UnitTests, ExtractError> {
-    let modules = modules::read(&sources.files, entry, cfg);
+    let mut modules = modules::read(&sources.files, entry, cfg);
+    modules::open_shared(&mut modules, &shared);
     let solution = solution_without_tests(sources, &modules);
 
     // Copy the test-only items of ordinary modules, such as a `#[cfg(test)] mod tests { .. }`.
-    let mut tests = UnitTests::default();
+    let mut tests = UnitTests {
+        shared,
+        ..UnitTests::default()
+    };
     for module in modules.iter().filter(|module| !module.is_test) {
         for item in module.items.iter().filter(|item| item.is_test) {
             tests.items.push(copy_item(item, module, sources, &modules));
@@ -283,7 +288,7 @@ pub(super) fn module_segments(path: &str) -> impl Iterator<Item = &str> {
 }
 
 /// Returns the macros that the tests' code mentions.
-pub(super) fn macros_of(tests: &UnitTests) -> Macros {
+pub(crate) fn macros_of(tests: &UnitTests) -> Macros {
     Macros::of(texts(tests).map(|(_, text)| text))
 }
 

@@ -19,8 +19,11 @@ use std::path::Path;
 
 use super::extract::{item_of, macros_of, module_segments};
 use super::item_layout::{bound_names, lay_out};
+use super::work_files::find_tested_modules;
 use crate::macros::{self, Macros};
 use moulinette_course::extracted::{Position, TestItem, UnitTests};
+use moulinette_course::item_path::join;
+use moulinette_course::rust::items;
 use moulinette_course::source_edit::{Patch, blank, patch};
 use moulinette_submission::cfg::Cfg;
 use moulinette_submission::modules::{self, Item, Module};
@@ -93,11 +96,13 @@ impl Merge<'_> {
     /// With `keep_helpers`, a module that is named `tests` but lacks `#[cfg(test)]` counts as
     /// library code, since it may have an `impl` or a macro that the library needs.
     pub(crate) fn modules(&self, keep_helpers: bool) -> Vec<Module> {
-        if keep_helpers {
+        let mut modules = if keep_helpers {
             modules::read_by_attributes(self.files, self.entry, self.cfg)
         } else {
             modules::read(self.files, self.entry, self.cfg)
-        }
+        };
+        modules::open_shared(&mut modules, &self.tests.shared);
+        modules
     }
 
     /// Returns the submission's sources with the course's unit tests in place of the student's. The
@@ -124,10 +129,12 @@ impl Merge<'_> {
         // with the course's. A patch is a byte range with its replacement.
         let mut patches: BTreeMap<String, Vec<Patch>> = BTreeMap::new();
         let modules = self.modules(keep_helpers);
+        let tested = find_tested_modules(&modules);
         for module in modules.iter().filter(|module| !module.is_test) {
             let module_patches = self.merge_module(
                 module,
                 &modules,
+                &tested,
                 keep_helpers,
                 &macro_plan,
                 &mut course_files,
@@ -183,6 +190,7 @@ impl Merge<'_> {
         &self,
         module: &Module,
         all_modules: &[Module],
+        tested: &BTreeSet<&str>,
         keep_helpers: bool,
         macro_plan: &MacroPlan,
         course_files: &mut Files,
@@ -195,16 +203,16 @@ impl Merge<'_> {
             .filter(|item| item.module == module.path)
             .collect();
 
-        // `replaced` is the student's test code, which is blanked.
-        let (replaced, kept): (Vec<&Item>, Vec<&Item>) = module
-            .items
-            .iter()
-            .partition(|item| is_replaced(item, text, &course_items, keep_helpers));
+        let keeps_own = keep_helpers || self.tests.shared.contains(&module.path);
+        let replaced = self.find_replaced(module, &course_items, tested, keeps_own);
+        let starts = BTreeSet::from_iter(replaced.iter().map(|item| item.bytes.start));
+        let mut kept = Vec::from_iter(&module.items);
+        kept.retain(|item| !starts.contains(&item.bytes.start));
 
         // `taken` has the names that the student's remaining items define or import. The course's
         // items must not import these names again. The macros that the tests call are exempt: their
         // import is needed even if an item has the same name.
-        let taken = &bound_names(&kept, text) - &macro_plan.called;
+        let taken = &bound_names(&kept) - &macro_plan.called;
         let destination = Destination {
             module,
             course_items,
@@ -225,6 +233,40 @@ impl Merge<'_> {
         // empty test, whose presence proves that the module was compiled with the course's code.
         end += &self.closing_items(module, &destination.course_items);
         module_patches(module, text, &replaced, Additions { start, end })
+    }
+
+    /// Returns the student's test code in `module` that gives way to the `course_items`. That is
+    /// all test code, or with `keep_helpers` only tests and versions of the course's items.
+    /// `tested` has the paths of the modules with tests.
+    fn find_replaced<'m>(
+        &self,
+        module: &'m Module,
+        course_items: &[&TestItem],
+        tested: &BTreeSet<&str>,
+        keep_helpers: bool,
+    ) -> Vec<&'m Item> {
+        let test_code = module.items.iter().filter(|item| item.is_test);
+        if !keep_helpers {
+            return test_code.collect();
+        }
+
+        let mut of_course = BTreeSet::new();
+        for item in course_items
+            .iter()
+            .flat_map(|it| items::read(&it.text, self.cfg))
+        {
+            of_course.extend(item.parts().into_iter().map(|(label, _)| label));
+        }
+
+        let mut replaced = Vec::new();
+        for (label, part) in test_code.flat_map(Item::parts) {
+            let is_test_module =
+                part.keyword == "mod" && tested.contains(join(&module.path, &part.name).as_str());
+            if part.has_tests() || is_test_module || of_course.contains(&label) {
+                replaced.push(part);
+            }
+        }
+        replaced
     }
 
     /// Prepares the course's test code for the submission's module `destination`. Takes the items,
@@ -366,31 +408,6 @@ fn module_patches(
     }
     patches.push((body.end..body.end, end));
     patches
-}
-
-/// Returns whether the submission's `item`, from the file `text`, is removed when the course's test
-/// items, `course_items`, are put into its module. All test-only code is removed, but with
-/// `keep_helpers` only tests and duplicates of the course's items are.
-fn is_replaced(item: &Item, text: &str, course_items: &[&TestItem], keep_helpers: bool) -> bool {
-    let is_module = item.keyword == "mod";
-    let holds_tests = item.is_test_function || (is_module && item.name.starts_with("test"));
-    if item.is_test && (holds_tests || !keep_helpers) {
-        return true;
-    }
-
-    item.is_test
-        && course_items
-            .iter()
-            .any(|course_item| is_duplicate(item, text, course_item))
-}
-
-/// Returns whether the submission's `item`, from the file `text`, has the name of `course_item`.
-/// Items without a name of their own, such as imports and macro calls, are compared by text.
-fn is_duplicate(item: &Item, text: &str, course_item: &TestItem) -> bool {
-    match course_item.name.as_str() {
-        "" | "_" | "*" => course_item.text == text[item.bytes.clone()],
-        name => name == item.name,
-    }
 }
 
 /// Returns the path of the module that the unit test `test` belongs in, if the course's code was

@@ -12,6 +12,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::extract::{item_of, module_segments};
 use moulinette_course::extracted::UnitTests;
 use moulinette_course::item_path::join;
+use moulinette_course::rust::{cfg::Cfg, items};
 use moulinette_course::source_edit::{Patch, patch};
 use moulinette_submission::modules::Module;
 use moulinette_submission::tokens::{Tokens, with_lexer};
@@ -69,6 +70,10 @@ impl Placement {
             has_copy = true;
             if destination == module {
                 continue;
+            }
+
+            if self.tests.shared.contains(module) {
+                moved.tests.shared.insert(destination.to_owned());
             }
 
             // Move both the paths of the tests and their code.
@@ -200,11 +205,10 @@ fn test_functions(modules: &[Module]) -> Vec<String> {
 
 /// Returns whether `text`, the source of one item, declares a module called `name`.
 fn declares_module(text: &str, name: &str) -> bool {
-    with_lexer(|| {
-        let tokens = Tokens::read(text);
-        let mut top_level = tokens.siblings(0);
-        top_level.any(|at| tokens.keyword(at) == Some("mod") && tokens.word(at + 1) == Some(name))
-    })
+    let items = items::read(text, Cfg::host());
+    items
+        .iter()
+        .any(|it| it.keyword == "mod" && it.name == name)
 }
 
 /// Renames the module `name` in the source `text` by appending `_` and `alias`. An occurrence of

@@ -28,7 +28,7 @@ fn extracted(reference: &[(&str, &str)]) -> UnitTests {
         ),
         ..Sources::default()
     };
-    extract(&sources, "src/lib.rs", &cfg(), |_| false).expect("the files are text")
+    extract(&sources, "src/lib.rs", &cfg(), [].into(), |_| false).expect("the files are text")
 }
 
 fn merged(reference: &str, submitted: &str, keep_helpers: bool) -> Merged {

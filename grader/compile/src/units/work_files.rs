@@ -12,13 +12,12 @@
 //! The compiler does not let included code replace a macro such as `assert_eq!`.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::ops::Range;
 use std::path::Path;
 
-use super::counterpart::{find_tested_modules, holds_tests, identity, is_placeholder, members};
 use super::item_layout::{anonymize_names, bound_names};
 use moulinette_course::item_path::join;
 use moulinette_course::source_edit::{Patch, blank, patch};
+use moulinette_course::test_work::PLACEHOLDER;
 use moulinette_submission::cfg::Cfg;
 use moulinette_submission::modules::{self, Item, Module};
 use moulinette_submission::sources::words;
@@ -106,7 +105,7 @@ impl WorkMerge<'_> {
             let mut inclusion = String::new();
             let mut taken = BTreeSet::new();
             if let Some(own) = own_modules.iter().find(|own| own.path == module.path)
-                && let Some(text) = self.submitted.get(&own.file)
+                && self.submitted.contains_key(&own.file)
             {
                 let removed = &removals[own.file.as_str()];
                 let file = self.renamed(&own.file, index + 1, &format!("_{}", self.alias));
@@ -120,7 +119,7 @@ impl WorkMerge<'_> {
                 let mut kept = Vec::from_iter(&own.items);
                 let removed_starts = starts_of(removed);
                 kept.retain(|item| !removed_starts.contains(&item.bytes.start));
-                taken = bound_names(&kept, text);
+                taken = bound_names(&kept);
             }
 
             let items = self.rewrite(module, &course_modules, &inclusion, &taken);
@@ -181,9 +180,8 @@ impl WorkMerge<'_> {
         for own in own_modules {
             let mut of_course = BTreeSet::new();
             for module in course_modules.iter().filter(|it| it.path == own.path) {
-                let text = &self.course[&module.file];
                 for item in &module.items {
-                    of_course.extend(self.parts(item, text).into_iter().map(|(key, _)| key));
+                    of_course.extend(item.parts().into_iter().map(|(key, _)| key));
                 }
             }
 
@@ -191,23 +189,14 @@ impl WorkMerge<'_> {
             let patches = removals.entry(&own.file).or_default();
             for item in &own.items {
                 let is_test = holds_tests(item, own, &tested);
-                for (key, bytes) in self.parts(item, text) {
+                for (key, Item { bytes, .. }) in item.parts() {
                     if is_test || of_course.contains(&key) {
-                        patches.push((bytes.clone(), blank(&text[bytes])));
+                        patches.push((bytes.clone(), blank(&text[bytes.clone()])));
                     }
                 }
             }
         }
         removals
-    }
-
-    /// Returns the parts of an `item` of the file `text` that the course can replace. Each part has
-    /// a key that is the same in both versions of the file, and a byte range.
-    fn parts(&self, item: &Item, text: &str) -> Vec<(String, Range<usize>)> {
-        match members(item, text, self.cfg) {
-            Some(members) => members.into_iter().map(|it| (it.path, it.bytes)).collect(),
-            None => vec![(identity(item, text), item.bytes.clone())],
-        }
     }
 
     /// Returns the items of the student's `module` on their lines, without the `removed` items.
@@ -276,22 +265,22 @@ impl WorkMerge<'_> {
             let graded_text = &self.course[&graded.file];
             let is_known = |origin: &str| {
                 let mut items = graded.items.iter();
-                items.any(|item| identity(item, graded_text).starts_with(origin))
+                items.any(|item| item.label.starts_with(origin))
             };
 
             let mut unbound = BTreeSet::from_iter(words(&graded_text[graded.body.clone()]));
-            let bound = bound_names(&Vec::from_iter(&graded.items), graded_text);
+            let bound = bound_names(&Vec::from_iter(&graded.items));
             unbound.retain(|name| !bound.contains(*name));
 
             let text = &self.submitted[&own.file];
             for import in &own.items {
                 let code = &text[import.bytes.clone()];
-                let compact = identity(import, text);
+                let compact = &import.label;
                 let separators = compact.match_indices("::").take(2);
                 let mut starts = separators.map(|(at, _)| &compact[..at + 2]);
                 let is_added = |start: &str| origins.contains(start) && !is_known(start);
 
-                let imported = bound_names(&[import], text);
+                let imported = bound_names(&[import]);
                 let is_missing = imported
                     .iter()
                     .any(|name| !name.is_empty() && unbound.contains(name.as_str()));
@@ -381,4 +370,31 @@ impl WorkMerge<'_> {
         let stem = file.trim_end_matches(".rs");
         format!("{stem}.{}_{number}{mark}.rs", self.alias)
     }
+}
+
+/// Returns whether `item` marks the place of the student's code.
+fn is_placeholder(item: &Item) -> bool {
+    PLACEHOLDER.strip_suffix("!();") == Some(&item.keyword)
+}
+
+/// Returns the paths of the `modules` that have a test function, directly or in a submodule.
+pub(super) fn find_tested_modules(modules: &[Module]) -> BTreeSet<&str> {
+    let mut paths = BTreeSet::new();
+    for module in modules {
+        let mut path = module.path.as_str();
+        let has_tests = module.items.iter().any(|item| item.is_test_function);
+        while has_tests && paths.insert(path) {
+            path = path.rsplit_once("::").map_or("", |(parent, _)| parent);
+        }
+    }
+    paths
+}
+
+/// Returns whether an `item` of `module` is a test function, or a test module that has one.
+/// `tested` is the result of [`find_tested_modules`] for the crate.
+fn holds_tests(item: &Item, module: &Module, tested: &BTreeSet<&str>) -> bool {
+    if item.keyword != "mod" || !item.is_test {
+        return item.is_test_function;
+    }
+    tested.contains(join(&module.path, &item.name).as_str())
 }

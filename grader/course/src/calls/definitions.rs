@@ -11,6 +11,7 @@ use super::mentions::Mentions;
 use super::operators::text_of;
 use crate::item_path::join;
 use crate::module_tree::{Module, ParseFile};
+use crate::rust::cfg::is_for_tests;
 
 /// The named items of a test program, a `checks.rs` or a `workload.rs`.
 #[derive(Default)]
@@ -235,10 +236,7 @@ pub(super) fn is_test_code(item: &Item) -> bool {
         Item::Mod(item) => &item.attrs,
         _ => &[],
     };
-    attributes.iter().any(|attribute| {
-        let code = attribute.to_token_stream();
-        contains(code.clone(), "test") && !contains(code, "not")
-    })
+    is_for_tests(attributes)
 }
 
 fn contains(code: TokenStream, name: &str) -> bool {

@@ -2,11 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use syn::{Attribute, Item, ItemFn};
+use syn::{Item, ItemFn};
 
 use super::{Header, line_of, parse};
 use crate::item_path::join;
 use crate::module_tree::Module;
+use crate::rust::cfg::is_test_function;
 
 /// The position, doc comment and test attribute of one function, as read from the source code.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -47,13 +48,8 @@ fn describe(function: &ItemFn) -> Documented {
     Documented {
         line: line_of(function.sig.ident.span()),
         header: Header::optional(&function.attrs),
-        looks_like_test: function.attrs.iter().any(is_named_like_test),
+        looks_like_test: is_test_function(&function.attrs),
     }
-}
-
-fn is_named_like_test(attribute: &Attribute) -> bool {
-    let name = attribute.path().segments.last();
-    name.is_some_and(|name| name.ident.to_string().ends_with("test"))
 }
 
 #[cfg(test)]

@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::mem;
 
-use super::outline::{Declaration, Outline, Source, Store, is_below};
+use super::test_index::{Declaration, Source, Store, TestIndex, is_below};
 use super::{Suite, Test};
 use crate::listing::{Listed, TargetKind};
 use crate::source_edit::{Patch, instead, patch};
@@ -28,7 +28,7 @@ impl Suite {
         // Before any edit, record where each test program's modules and functions are.
         let mut outlines = Vec::new();
         for listed in &self.listing.programs {
-            outlines.push(Outline::read(self, listed));
+            outlines.push(TestIndex::read(self, listed));
         }
 
         let removed: Vec<Test> = self
@@ -64,7 +64,7 @@ impl Suite {
 
     /// Counts how often each file is used as a module, in all programs that still have a graded
     /// test. `outlines` has the outline of each program of the listing.
-    fn count_modules<'a>(&self, outlines: &'a [Outline]) -> ModuleCounts<'a> {
+    fn count_modules<'a>(&self, outlines: &'a [TestIndex]) -> ModuleCounts<'a> {
         let mut counts = ModuleCounts::new();
         for (index, outline) in outlines.iter().enumerate() {
             let has_tests = self.tests.iter().any(|test| test.program == Some(index));
@@ -155,10 +155,10 @@ impl Suite {
 
     /// Removes each source file that some test program used as a module before tests were removed,
     /// and that no program uses now. `before` has the earlier outlines of the programs.
-    fn remove_unused_files(&mut self, before: &[Outline]) {
+    fn remove_unused_files(&mut self, before: &[TestIndex]) {
         let mut unused: BTreeSet<&str> = before.iter().flat_map(suite_files).collect();
         for index in 0..self.listing.programs.len() {
-            let outline = Outline::read(self, &self.listing.programs[index]);
+            let outline = TestIndex::read(self, &self.listing.programs[index]);
             for file in suite_files(&outline) {
                 unused.remove(file);
             }
@@ -175,7 +175,7 @@ impl Suite {
 /// The removal of some tests from one test program.
 struct Cut<'a> {
     /// The program's modules and functions before the removal.
-    outline: &'a Outline,
+    outline: &'a TestIndex,
     /// The paths of the program's graded tests that remain.
     kept: Vec<String>,
     /// The paths of the program's graded tests that are removed.
@@ -219,7 +219,7 @@ fn names_in(tests: &[Test], program: usize) -> Vec<String> {
 
 /// Returns the paths of the source files of a test program that are stored in [`Suite::files`]. The
 /// code of unit tests is stored in the listing instead.
-fn suite_files(outline: &Outline) -> impl Iterator<Item = &str> {
+fn suite_files(outline: &TestIndex) -> impl Iterator<Item = &str> {
     let sources = outline.sources.iter();
     sources
         .filter(|source| source.store == Store::File)
@@ -237,7 +237,7 @@ fn without(text: &str, declarations: &[&Declaration]) -> String {
 
 /// Removes from the program `listed` the files of unit tests that are no longer in its `outline`.
 /// Also removes the data files that only the removed code included.
-fn remove_unused_unit_files(listed: &mut Listed, outline: &Outline) {
+fn remove_unused_unit_files(listed: &mut Listed, outline: &TestIndex) {
     let units = &mut listed.unit_tests;
     units.modules.retain(|file, _| {
         let mut sources = outline.sources.iter();

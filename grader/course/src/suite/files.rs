@@ -7,7 +7,7 @@ use super::{CrateFiles, SPEC, Suite, Target, TargetKind, undecided};
 use crate::diagnostic::Diagnostic;
 use crate::file_path::is_in_secret_folder;
 use crate::file_use::{FileUse, is_kept_by_test_crate};
-use crate::test_work::TestWork;
+use crate::test_work::{Roots, TestWork};
 use crate::{Course, hash_file};
 use moulinette_model::exercise::{Exercise, TestKind};
 use moulinette_model::ids::ExerciseId;
@@ -59,9 +59,16 @@ impl<'a> Crates<'a> {
         })
     }
 
-    /// Finds the code that students write in the graded integration tests among `targets`.
-    pub(super) fn find_test_work(&self, targets: &[Target]) -> TestWork {
-        let roots: Vec<&str> = test_roots(targets).map(String::as_str).collect();
+    /// Finds the code that students write beside the graded tests of `suite`.
+    pub(super) fn find_test_work(&self, suite: &Suite) -> TestWork {
+        let units = suite.library().into_iter().chain(suite.programs());
+        let roots = Roots {
+            units: units
+                .filter(|it| it.has_tests)
+                .map(|it| it.path.clone())
+                .collect(),
+            tests: test_roots(&suite.targets).cloned().collect(),
+        };
 
         // `spec.rs` is no part of the solution, whatever the starter's copy looks like.
         let spec_path = format!("exercises/{}/spec.rs", self.exercise.id);
@@ -72,7 +79,13 @@ impl<'a> Crates<'a> {
         let is_published =
             |path: &str| (has_spec && path == SPEC) || data.iter().any(|file| file == path);
 
-        TestWork::find(&roots, &self.reference, &self.starter, &is_published)
+        TestWork::find(
+            &roots,
+            &self.reference,
+            &self.starter,
+            &suite.cfg(),
+            &is_published,
+        )
     }
 
     /// Returns whether the reference's file at `path` is secret because of its folder. That is so
@@ -303,6 +316,10 @@ impl<'a> Crates<'a> {
         for (path, file) in &self.work.files {
             let tests = file.tests.as_deref().unwrap_or_default();
             hash_file(&mut hasher, path, tests.as_bytes());
+        }
+        for (path, text) in &self.work.without_helpers {
+            let shared = &self.work.shared;
+            hash_file(&mut hasher, path, format!("{shared:?}{text}").as_bytes());
         }
 
         // Macros can generate a test for each data file, so the names of the files matter too.

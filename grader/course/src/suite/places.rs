@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::outline::{Outline, is_below};
+use super::test_index::{TestIndex, is_below};
 use super::{Suite, Test};
 use crate::file_path::folder_of;
 use crate::listing::{Listed, TargetKind};
@@ -118,7 +118,7 @@ impl Suite {
     fn locate_tests(&self) -> Vec<LocatedTest<'_>> {
         let mut located = Vec::new();
         for (index, listed) in self.listing.programs.iter().enumerate() {
-            let outline = Outline::read(self, listed);
+            let outline = TestIndex::read(self, listed);
             for test in &self.tests {
                 if test.program == Some(index) {
                     let files = files_of(&test.name, listed, &outline);
@@ -136,7 +136,7 @@ impl Suite {
 
 /// Returns the files that contain the test with the path `test`, or that contain one of its
 /// enclosing test modules. The outermost file comes first. `listed` is the test's program.
-fn files_of(test: &str, listed: &Listed, outline: &Outline) -> Vec<String> {
+fn files_of(test: &str, listed: &Listed, outline: &TestIndex) -> Vec<String> {
     if let Some(example) = listed.examples.iter().find(|example| example.test == test) {
         // rustdoc's name starts with the file, as in `src/lib.rs - List::push (line 12)`.
         let file = example.rustdoc_name.split(" - ").next();

@@ -4,6 +4,7 @@ use super::*;
 
 type Files<'a> = &'a [(&'a str, &'a str)];
 
+const LIBRARY: &str = "src/lib.rs";
 const ROOT: &str = "tests/a.rs";
 const TEST: &str = "#[test] fn works() { check(double(1), 2); }";
 const CHECK: &str = "fn check(a: u8, b: u8) { assert_eq!(a, b); }";
@@ -13,9 +14,17 @@ fn find(starter: Files<'_>, reference: Files<'_>) -> TestWork {
         let pairs = files.iter().map(|(path, text)| (*path, text.as_bytes()));
         pairs.collect()
     }
-    TestWork::find(&[ROOT], &to_files(reference), &to_files(starter), &|_| {
-        false
-    })
+    let roots = Roots {
+        units: vec![LIBRARY.to_owned()],
+        tests: vec![ROOT.to_owned()],
+    };
+    TestWork::find(
+        &roots,
+        &to_files(reference),
+        &to_files(starter),
+        Cfg::host(),
+        &|_| false,
+    )
 }
 
 /// Returns the course's code and the work of a test program of one file.
@@ -36,7 +45,7 @@ fn every_kind_of_added_item_is_private() {
             "impl Shape for Dot",
         ),
         ("macro_rules! twice { () => { answer } }", "macro twice"),
-        ("thread_local! { static N: u8 = answer; }", "thread_local!"),
+        ("thread_local! { static N: u8 = answer; }", "static N"),
         ("mod inner { pub fn answer() {} }", "fn answer"),
         ("use answer::Map; fn double(_: Map) {}", "fn double"),
         ("// The answer.\nstruct Dot;", "struct Dot"),
@@ -70,6 +79,7 @@ fn a_change_of_white_space_in_a_string_is_work() {
 fn added_tests_and_their_helpers_are_no_work() {
     for added in [
         "#[tokio::test] async fn more() {}",
+        "fn helper() {} #[test] fn more() { helper() }",
         "#[cfg(test)] mod more { fn helper() {} #[test] fn more() {} }",
         "mod more { fn helper() {} #[test] fn more() {} }",
         "#[cfg(test)] mod tests { fn helper() {} }",
@@ -290,7 +300,7 @@ fn given_methods_that_only_assert_are_the_courses() {
 
     let (tests, items) = divide(starter, &starter.replace("loop {}", "answer()"));
 
-    assert_eq!(items, ["impl Heap"]);
+    assert_eq!(items, ["fn Heap::push"]);
     let parts = ["fn new", "answer", "fn verify", "fn validate"];
     let is_kept = parts.map(|part| tests.contains(part));
     assert_eq!(is_kept, [false, false, true, true], "{tests}");
@@ -310,4 +320,62 @@ fn work_in_a_shared_module_leaves_the_root_to_the_course() {
     assert_eq!(Vec::from_iter(work.files.keys()), [path]);
     assert_eq!(work.files[path].tests, Some(format!("{PLACEHOLDER}\n")));
     assert_eq!(work.programs[ROOT].len(), 2);
+}
+
+#[test]
+fn a_changed_helper_is_the_students_wherever_it_is() {
+    for (code, label) in [
+        ("#[cfg(any(test, tools))] fn sample() { BODY }", "fn sample"),
+        (
+            "mod tests { fn sample() { BODY } #[test] fn t() { sample() } }",
+            "fn sample",
+        ),
+        (
+            "#[cfg(test)] impl A { fn check() {} fn sample() { BODY } }",
+            "fn A::sample",
+        ),
+        (
+            "mod tests { impl Default for A { fn default() { BODY } } }",
+            "impl Default for A",
+        ),
+        (
+            "mod tests { thread_local! { static N: u8 = BODY; } }",
+            "static N",
+        ),
+        (
+            "mod tests { macro_rules! sample { () => { BODY } } }",
+            "macro sample",
+        ),
+    ] {
+        let [starter, solved] = ["0", "answer"].map(|body| code.replace("BODY", body) + TEST);
+
+        let (tests, items) = divide(&starter, &solved);
+        let work = find(&[(LIBRARY, &starter)], &[(LIBRARY, &solved)]);
+
+        assert_eq!(items, [label]);
+        assert_eq!(work.helpers[LIBRARY].items, [label]);
+        for text in [&tests, &work.without_helpers[LIBRARY]] {
+            assert!(!text.contains("answer") && text.contains(TEST), "{text}");
+        }
+    }
+}
+
+#[test]
+fn new_test_code_is_private_unless_only_tests_use_it() {
+    let solved = "mod tests { use a::{Answer, Open};
+        // The answer.
+        fn sample() { answer(Answer) } fn answer() {} fn unused_answer() {}
+        fn open(_: Open) {} #[test] fn t() { open(sample()) } }";
+
+    let work = find(
+        &[(LIBRARY, "mod tests { fn sample() {} }")],
+        &[(LIBRARY, solved)],
+    );
+
+    let text = &work.without_helpers[LIBRARY];
+    assert!(!text.contains("nswer"), "{text}");
+    assert!(
+        text.contains("use a::Open;") && text.contains("fn open"),
+        "{text}"
+    );
 }

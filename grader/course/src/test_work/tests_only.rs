@@ -1,11 +1,12 @@
-//! Writes a work file without the student's code, and without the comments between its items.
+//! Writes a file of the reference without the student's test code and the comments about it.
 
 use std::ops::Range;
 
-use quote::ToTokens;
-
 use super::PLACEHOLDER;
-use super::entry::{Entry, Kind, Owner};
+use super::entry::{Entry, Owner};
+use crate::rust::imports::Import;
+use crate::rust::tokens::{AttributeStyle, Tokens};
+use crate::source_edit::{instead, patch};
 
 /// The course's code of one file, as far as it is written.
 struct Writer<'a> {
@@ -25,10 +26,10 @@ pub(super) fn write(original: &str, entries: &[&Entry]) -> String {
     };
 
     // Inner attributes such as `#![recursion_limit]` can matter to the tests.
-    let attributes = syn::parse_str::<syn::File>(original).map_or(Vec::new(), |file| file.attrs);
-    for attribute in attributes {
-        if !attribute.path().is_ident("doc") {
-            writer.add(0, &attribute.to_token_stream().to_string());
+    let tokens = Tokens::read(original);
+    for attribute in tokens.attributes(0, AttributeStyle::Inner).list {
+        if tokens.word(attribute.name) != Some("doc") {
+            writer.add(0, &original[tokens.bytes_of(&attribute.tokens)]);
         }
     }
 
@@ -50,13 +51,14 @@ impl<'a> Writer<'a> {
         self.text += code;
     }
 
-    /// Returns the outermost of the course's items that lie in these `bytes`. That may be a method
-    /// in an `impl` of the student's.
+    /// Returns the outermost of the course's items that lie in these `bytes`.
     fn items_in(&self, bytes: &Range<usize>) -> Vec<&'a Entry> {
         let mut items: Vec<&Entry> = Vec::new();
-        for &entry in self.entries.iter().filter(|it| it.is_in_course()) {
-            let start = entry.bytes.start;
-            let is_nested = items.last().is_some_and(|last| last.bytes.contains(&start));
+        for &entry in self.entries.iter().filter(|it| it.owner == Owner::Course) {
+            let start = entry.item.bytes.start;
+            let is_nested = items
+                .last()
+                .is_some_and(|last| last.item.bytes.contains(&start));
             if bytes.contains(&start) && !is_nested {
                 items.push(entry);
             }
@@ -71,9 +73,10 @@ impl<'a> Writer<'a> {
         for entry in self.items_in(&bytes) {
             // A macro is visible only after its definition. So the student's code goes after the
             // course's macros, and before the tests.
-            let comes_first = entry.has_macros || matches!(entry.kind, Kind::Import { .. });
+            let comes_first =
+                entry.item.defines_macros || matches!(entry.item.keyword.as_str(), "use" | "crate");
             if needs_placeholder && !comes_first {
-                self.add(entry.bytes.start, PLACEHOLDER);
+                self.add(entry.item.bytes.start, PLACEHOLDER);
                 needs_placeholder = false;
             }
             self.add_item(entry);
@@ -85,24 +88,61 @@ impl<'a> Writer<'a> {
     }
 
     fn add_item(&mut self, entry: &Entry) {
-        let Range { start, end } = entry.bytes;
-        let Kind::InlineModule { header } = &entry.kind else {
-            let own_text = &self.original[start..end];
-            self.add(start, entry.replacement.as_deref().unwrap_or(own_text));
+        let Range { start, end } = entry.item.bytes;
+        let is_own = |it: &&Entry| {
+            it.owner != Owner::Course && (start + 1..end).contains(&it.item.bytes.start)
+        };
+        let Some(body) = entry
+            .item
+            .body
+            .clone()
+            .filter(|_| self.entries.iter().any(is_own))
+        else {
+            self.add(start, &course_code(self.original, entry, self.entries));
             return;
         };
 
-        let inside = start + 1..end;
-        let mut entries = self.entries.iter();
-        let has_work =
-            entries.any(|it| inside.contains(&it.bytes.start) && it.owner != Owner::Course);
-        if !has_work {
-            self.add(start, &self.original[start..end]);
-            return;
-        }
-
-        self.add(start, &format!("{header} {{"));
-        self.add_module(inside, has_work);
+        let mut header = Vec::from_iter(self.original[start..=body.start].lines());
+        header.retain(|line| !line.trim_start().starts_with("//"));
+        self.add(start, &header.join("\n"));
+        self.add_module(body, entry.item.keyword == "mod");
         self.add(end, "}");
     }
+}
+
+/// Returns the item of `entry`, one of the `entries` of the file `original`. A `use` item keeps only
+/// the course's imports.
+fn course_code(original: &str, entry: &Entry, entries: &[&Entry]) -> String {
+    let is_kept = |import: &Import| {
+        let of_course = entries.iter().filter(|it| it.owner == Owner::Course);
+        of_course
+            .flat_map(|it| &it.import)
+            .any(|it| it.last_token == import.last_token)
+    };
+    entry.item.select_imports(original, is_kept).join(" ")
+}
+
+/// Returns the file `original` of a library or a program, with empty lines in place of the test code
+/// among its `entries` that is not the course's.
+pub(super) fn remove_helpers(original: &str, entries: &[&Entry]) -> String {
+    let mut cuts = Vec::new();
+    for entry in entries
+        .iter()
+        .filter(|it| it.is_test_code && it.owner != Owner::Course)
+    {
+        let Range { mut start, end } = entry.item.bytes;
+        while let Some((before, line)) = original[..start].trim_end().rsplit_once('\n')
+            && line.trim_start().starts_with("//")
+        {
+            start = before.len();
+        }
+
+        let kept = entry
+            .import
+            .as_ref()
+            .map(|_| course_code(original, entry, entries));
+        let lines = instead(&original[start..end], "", &kept.unwrap_or_default());
+        cuts.push((start..end, lines));
+    }
+    patch(original, cuts)
 }

@@ -735,7 +735,6 @@ files-repeated-file = `{ $name }` and `{ $other }` differ, and both would be `{ 
 files-no-known-file = the starter has no file named like { $names }; give each file the name and the folder of the one that it replaces: { $paths }
 files-unknown-file = `{ $name }` was not graded: the starter has no such file, and no module declares it
 signature-own-type = `{ $item }` gives the tests `{ $found }` instead of `{ $expected }`, so your own type decides their comparisons; keep the signature that the course gives
-signature-not-compared = the compiler could not compare your public signatures with those that the course gives
 policy-other-line = { $finding } (also on line { $lines })
 policy-other-lines = { $finding } (also on lines { $lines })
 policy-unsafe = { $subject }: unsafe code is not allowed in this course; use safe tools such as indices, `Arc`, `Cell` or atomics

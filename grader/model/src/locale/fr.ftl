@@ -741,7 +741,6 @@ files-repeated-file = `{ $name }` et `{ $other }` diffèrent, et seraient tous d
 files-no-known-file = le code de départ n'a aucun fichier nommé comme { $names } ; donnez à chaque fichier le nom et le dossier de celui qu'il remplace : { $paths }
 files-unknown-file = `{ $name }` n'a pas été noté : le code de départ n'a pas ce fichier, et aucun module ne le déclare
 signature-own-type = `{ $item }` donne aux tests `{ $found }` au lieu de `{ $expected }`, si bien que votre propre type décide de leurs comparaisons ; gardez la signature que donne le cours
-signature-not-compared = le compilateur n'a pas pu comparer vos signatures publiques à celles que donne le cours
 policy-other-line = { $finding } (voir aussi ligne { $lines })
 policy-other-lines = { $finding } (voir aussi lignes { $lines })
 policy-unsafe = { $subject } : le code unsafe est interdit dans ce cours ; utilisez des indices, `Arc`, `Cell` ou des types atomiques

@@ -49,8 +49,8 @@ impl Notes {
         if differences.changes_code {
             ""
         } else if !differences.changed_tests.is_empty() {
-            "\nthe crates differ only inside tests and test modules; move the task into a function \
-             outside those, which the tests call"
+            "\nthe crates differ only inside test functions; move the task into a function \
+             that the tests call"
         } else if differences.adds_test_files {
             "\nthe crates differ only in test files that the starter lacks; if students write code \
              in such a file, give the starter that file without the code"

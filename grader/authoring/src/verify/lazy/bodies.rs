@@ -6,7 +6,7 @@
 use syn::{FnArg, ItemImpl, Pat, ReceiverKind, ReturnType, Signature, Type};
 
 use super::types::{self, Types};
-use crate::verify::outline::{self, Bounds, source_text};
+use crate::verify::function_bodies::{self, Bounds, source_text};
 
 mod named;
 
@@ -182,12 +182,14 @@ impl Proposer<'_> {
 
     /// Returns values for an `impl Trait` or a `dyn Trait`.
     fn of_bounds(&self, bounds: &Bounds, depth: usize) -> Vec<String> {
-        let item = outline::iterator_item(bounds);
-        if let Some(item) = item.or_else(|| outline::associated_type(bounds, &["IntoIterator"])) {
+        let item = function_bodies::iterator_item(bounds);
+        if let Some(item) =
+            item.or_else(|| function_bodies::associated_type(bounds, &["IntoIterator"]))
+        {
             let once = wrap("std::iter::once(", self.values(item, depth), ")");
             return [texts(&["std::iter::empty()"]), once].concat();
         }
-        if let Some(output) = outline::associated_type(bounds, &["Future"]) {
+        if let Some(output) = function_bodies::associated_type(bounds, &["Future"]) {
             return wrap("async { ", self.values(output, depth), " }");
         }
 

@@ -6,12 +6,13 @@
 use std::ops::Range;
 
 use proc_macro2::TokenStream;
-use syn::{Attribute, Block, FnArg, ImplItem, Item, ItemImpl, Signature, Stmt, TraitItem};
+use syn::{Block, FnArg, ImplItem, Item, ItemImpl, Signature, Stmt, TraitItem};
 
 use super::bodies::Proposer;
 use super::types::{self, Types};
-use crate::verify::outline::{self, Body, source_text};
+use crate::verify::function_bodies::{self, Body, source_text};
 use moulinette_course::module_tree::{Module, ParseFile};
+use moulinette_course::rust::cfg::is_for_tests;
 use moulinette_submission::load::Sources;
 use moulinette_submission::sources::words;
 
@@ -102,7 +103,7 @@ pub(super) fn find(
     let mut functions: Vec<Function> = Vec::new();
     for (module, depth) in &modules {
         for definition in definitions(&module.items) {
-            let bytes = outline::byte_range(definition.block);
+            let bytes = function_bodies::byte_range(definition.block);
             // A file may be a module of several crates.
             let is_known = |known: &Function| known.file == module.file && known.bytes == bytes;
             if given.has(&definition, &module.file) || functions.iter().any(is_known) {
@@ -278,18 +279,6 @@ pub(super) fn read_modules(sources: &Sources, roots: &[&str]) -> Vec<(Module, us
         modules.push((module, depth));
     }
     modules
-}
-
-/// Returns whether an item with these `attributes` is a test, or is compiled only for tests.
-fn is_for_tests(attributes: &[Attribute]) -> bool {
-    attributes.iter().any(|attribute| {
-        let name = types::last_name(attribute.path());
-        if name != "cfg" {
-            return matches!(name.as_str(), "test" | "rstest" | "test_case" | "bench");
-        }
-        let condition = squeeze(&source_text(&attribute.meta));
-        condition == "cfg(test)" || condition.starts_with("cfg(all(test,")
-    })
 }
 
 /// A function with a body, in the syntax tree of a file.

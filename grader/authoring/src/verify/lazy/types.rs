@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use syn::{Attribute, GenericArgument, Item, Path, PathArguments, Type};
 
-use crate::verify::outline::source_text;
+use crate::verify::function_bodies::source_text;
 
 /// The structs, enums and type aliases of the reference, by name.
 #[derive(Default)]

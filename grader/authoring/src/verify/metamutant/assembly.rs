@@ -15,7 +15,7 @@
 use std::ops::Range;
 
 use super::{Change, VERSION};
-use crate::verify::outline::{Body, Output};
+use crate::verify::function_bodies::{Body, Output};
 use moulinette_engine::run::trace::STAMP_PREFIX;
 
 const SELECTOR: &str = include_str!("selector.rs.in");

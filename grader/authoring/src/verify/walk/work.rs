@@ -4,14 +4,15 @@ use std::collections::BTreeSet;
 
 use super::{Files, documentation};
 use crate::repository;
-use crate::test_merge::{File, TestMerge};
-use moulinette_compile::crate_code::{self, CrateCode};
+use crate::test_merge::TestMerge;
+use moulinette_compile::crate_code::CrateCode;
 use moulinette_course::Course;
 use moulinette_course::catalog::Package;
 use moulinette_course::file_use::is_kept_by_test_crate;
 use moulinette_course::manifest::{self, DependencyKind, Manifest, TargetList};
 use moulinette_course::module_tree::other_module_file;
 use moulinette_course::portable_manifest::PortableManifest;
+use moulinette_course::rust::items;
 use moulinette_course::source_edit::patch;
 
 /// The top-level files and folders of a reference that are never a student's work by themselves.
@@ -32,8 +33,10 @@ pub(super) fn put_in(files: &mut Files, course: &Course, package: &Package) {
     let folder = format!("reference/{id}");
     let mut solution = CrateCode::read(course, &folder, &package.suite);
 
-    // Students may also write code in the files of integration tests.
-    for path in package.suite.test_work.files.keys() {
+    // Students may also write code beside the tests, and in the modules of unit tests.
+    let work = &package.suite.test_work;
+    let with_helpers = solution.modules.iter().filter(|_| !work.helpers.is_empty());
+    for path in work.files.keys().chain(with_helpers) {
         let text = course.text(&format!("{folder}/{path}")).unwrap_or_default();
         let code = without_tests(&text, package);
         solution.code.insert(path.clone(), code);
@@ -71,14 +74,18 @@ pub(super) fn put_in(files: &mut Files, course: &Course, package: &Package) {
     complete_manifest(files, course, package);
 }
 
-/// Returns the Rust file `text` without its test functions and test modules.
+/// Returns the Rust file `text` without its test functions.
 fn without_tests(text: &str, package: &Package) -> String {
-    let mut cuts = Vec::new();
-    for module in File::read(text, &crate_code::cfg(&package.suite)).modules {
-        let tests = module.items.into_iter().filter(|item| item.is_test);
-        cuts.extend(tests.map(|item| (item.bytes, String::new())));
-    }
-    patch(text, cuts)
+    let items = items::read(text, &package.suite.cfg());
+    let tests = items::walk(&items).filter(|(item, parent)| {
+        item.is_test_function && parent.is_none_or(|it| it.keyword == "mod")
+    });
+    patch(
+        text,
+        tests
+            .map(|(it, _)| (it.bytes.clone(), String::new()))
+            .collect(),
+    )
 }
 
 /// Returns whether the reference's file at `path` is something that a student writes.
@@ -108,7 +115,7 @@ fn with_tests_of(code: &str, given: &str, package: &Package) -> String {
     }
 
     let merge = TestMerge {
-        cfg: crate_code::cfg(&package.suite),
+        cfg: package.suite.cfg(),
         is_test_file: false,
         is_starter: false,
     };

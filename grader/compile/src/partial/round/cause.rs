@@ -10,7 +10,7 @@ use super::Round;
 use crate::diagnostics::Message;
 use crate::partial::Loss;
 use crate::partial::losses::MAX_MESSAGE_CHARS;
-use crate::partial::outline::Part;
+use crate::partial::parts::Part;
 
 impl Round<'_> {
     /// Returns the reason to show the student for a compiler `error` at the bytes `place` of

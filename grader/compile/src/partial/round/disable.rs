@@ -7,7 +7,7 @@
 use std::ops::Range;
 
 use super::{Action, Division, Fault, Round};
-use crate::partial::outline::{Kind, Part, Stub};
+use crate::partial::parts::{Kind, Part, Stub};
 use crate::partial::{Loss, Role, count_newlines, macros};
 
 impl Round<'_> {

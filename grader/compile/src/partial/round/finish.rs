@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use super::{Action, Division, Edit, Round};
-use crate::partial::outline::{Case, DISABLED_CASE, Kind, Part};
+use crate::partial::parts::{Case, DISABLED_CASE, Kind, Part};
 use crate::partial::scopes::Removed;
 use crate::partial::{Disabled, Loss};
 use moulinette_course::source_edit::{Patch, blank, instead, patch};

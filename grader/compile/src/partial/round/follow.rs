@@ -3,7 +3,7 @@
 
 use super::{Fault, Round};
 use crate::partial::identifiers::{Identifier, Usage};
-use crate::partial::outline::{Kind, Part};
+use crate::partial::parts::{Kind, Part};
 use crate::partial::scopes::{GLOB, Removed, Scopes};
 use crate::partial::{Loss, Module};
 

@@ -6,7 +6,7 @@ use super::{Fault, Round};
 use crate::diagnostics::Message;
 use crate::partial::hits::Hit;
 use crate::partial::imports::Leaf;
-use crate::partial::outline::Kind;
+use crate::partial::parts::Kind;
 use crate::partial::scopes::GLOB;
 use crate::partial::{Loss, Role};
 

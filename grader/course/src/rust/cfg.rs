@@ -3,8 +3,10 @@
 use std::collections::BTreeSet;
 use std::env::consts;
 use std::ops::Range;
+use std::sync::LazyLock;
 
 use proc_macro2::Delimiter;
+use quote::ToTokens;
 
 use super::tokens::{AttributeStyle, Attributes, Kind, Tokens, with_lexer};
 
@@ -12,14 +14,14 @@ use super::tokens::{AttributeStyle, Attributes, Kind, Tokens, with_lexer};
 /// the recursion.
 const MAX_DEPTH: usize = 32;
 
-/// The attributes that turn a function into tests. Only the last segment of their path is compared.
-const TEST_ATTRIBUTES: [&str; 9] = [
+/// The attributes that turn a function into tests, besides those whose name ends with `_test`. Only
+/// the last segment of their path is compared.
+const TEST_ATTRIBUTES: [&str; 8] = [
     "test",
     "test_case",
     "test_matrix",
     "rstest",
     "proptest",
-    "property_test",
     "quickcheck",
     "gtest",
     "bench",
@@ -88,6 +90,12 @@ impl Cfg {
         cfg
     }
 
+    /// Returns the options of a debug build for this host, without features.
+    pub fn host() -> &'static Self {
+        static HOST: LazyLock<Cfg> = LazyLock::new(|| Cfg::new(&host_triple(), &[], true));
+        &HOST
+    }
+
     /// Adds `options` that are written as for `--cfg`: `name` or `key="value"`.
     #[must_use]
     pub fn with_options(mut self, options: &[String]) -> Self {
@@ -109,7 +117,7 @@ impl Cfg {
     }
 
     /// Returns the options of the same build with `--test`.
-    pub(crate) fn with_test(&self) -> Self {
+    pub fn with_test(&self) -> Self {
         let mut cfg = self.clone();
         cfg.set_name("test");
         cfg
@@ -162,11 +170,21 @@ impl Cfg {
     }
 
     /// Returns whether one of `attributes` removes its item from the build.
-    pub(super) fn disables(&self, tokens: &Tokens, attributes: &Attributes) -> bool {
+    pub fn disables(&self, tokens: &Tokens, attributes: &Attributes) -> bool {
         attributes
             .list
             .iter()
             .any(|attribute| self.is_disabling(tokens, attribute.name, 0))
+    }
+
+    /// Returns whether one of `attributes` keeps its item out of this build because the build has
+    /// no tests.
+    pub(super) fn limits_to_tests(&self, tokens: &Tokens, attributes: &Attributes) -> bool {
+        attributes.list.iter().any(|attribute| {
+            let mut code = attribute.tokens.clone();
+            self.is_disabling(tokens, attribute.name, 0)
+                && code.any(|at| tokens.word(at).is_some_and(is_test_name))
+        })
     }
 
     /// Returns whether the attribute whose name is at the token index `name` removes its item from
@@ -231,7 +249,7 @@ impl Cfg {
 
     /// Removes tests and code that is configured out: items with a false `cfg`, each `cfg_attr`
     /// whose predicate is false, and the arms of `cfg_select!` that are not chosen.
-    pub(super) fn strip(&self, tokens: Tokens) -> Tokens {
+    pub fn strip(&self, tokens: Tokens) -> Tokens {
         let mut removed = Vec::new();
         let mut at = 0;
         while at < tokens.len() {
@@ -310,7 +328,7 @@ impl Cfg {
 
 /// Returns whether the attribute whose name is at the token index `at` turns a function into tests,
 /// as `test`, `tokio::test` and `test_case` do.
-pub(super) fn is_test_attribute(tokens: &Tokens, at: usize) -> bool {
+pub fn is_test_attribute(tokens: &Tokens, at: usize) -> bool {
     if tokens.word(at).is_some_and(|name| TOOLS.contains(&name)) {
         return false;
     }
@@ -322,9 +340,34 @@ pub(super) fn is_test_attribute(tokens: &Tokens, at: usize) -> bool {
         return false;
     };
 
-    tokens
-        .word(last_segment)
-        .is_some_and(|name| TEST_ATTRIBUTES.contains(&name))
+    tokens.word(last_segment).is_some_and(is_test_name)
+}
+
+fn is_test_name(name: &str) -> bool {
+    TEST_ATTRIBUTES.contains(&name) || name.ends_with("_test")
+}
+
+/// Returns whether `code` has a test attribute at any depth, even in the definition of a macro.
+pub fn has_test_attribute(code: &str) -> bool {
+    with_lexer(|| {
+        let tokens = Tokens::read(code);
+        let mut attributes = (0..tokens.len()).filter_map(|at| tokens.attribute(at));
+        attributes.any(|(name, _)| is_test_attribute(&tokens, name))
+    })
+}
+
+/// Returns whether a parsed function with these `attributes` is a test.
+pub fn is_test_function(attributes: &[syn::Attribute]) -> bool {
+    let mut paths = attributes.iter().map(|it| it.path().to_token_stream());
+    paths.any(|path| is_test_attribute(&Tokens::flatten(path), 0))
+}
+
+/// Returns whether a parsed item with these `attributes` is a test, or exists only for tests.
+pub fn is_for_tests(attributes: &[syn::Attribute]) -> bool {
+    attributes.iter().any(|attribute| {
+        let tokens = Tokens::flatten(attribute.to_token_stream());
+        Cfg::host().limits_to_tests(&tokens, &tokens.attributes(0, tokens.attribute_style(0)))
+    })
 }
 
 /// Returns the text that a string literal stands for, or `None` for any other `literal`.

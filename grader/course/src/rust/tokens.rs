@@ -5,7 +5,11 @@ use std::thread;
 
 use proc_macro2::{Delimiter, Ident, Spacing, Span, TokenStream, TokenTree, token_stream};
 
-use crate::sources::words;
+/// Splits a text into runs of letters, digits and underscores.
+pub fn words(text: &str) -> impl Iterator<Item = &str> {
+    text.split(|c: char| !c.is_alphanumeric() && c != '_')
+        .filter(|word| !word.is_empty())
+}
 
 /// Runs `work`, which may call [`Tokens::read`], on a new thread. proc-macro2 keeps every text that
 /// it has tokenised until the thread ends, so a long-lived thread would leak memory.
@@ -37,6 +41,17 @@ pub fn has_any_word(text: &str, wanted: &[&str]) -> bool {
             let mut found = (0..tokens.len()).filter_map(|at| tokens.word(at));
             tokens.is_empty() || found.any(|word| wanted.contains(&word))
         })
+}
+
+/// The attributes that do not change what an item does.
+const INERT_ATTRIBUTES: [&str; 4] = ["allow", "doc", "expect", "ignore"];
+
+/// Returns `code` in a form for comparisons. See [`Tokens::compact`].
+pub fn compact(code: &str) -> String {
+    with_lexer(|| {
+        let tokens = Tokens::read(code);
+        tokens.compact(0..tokens.len())
+    })
 }
 
 /// One token.
@@ -80,7 +95,7 @@ pub struct Tokens {
 
 /// The two ways of writing an attribute.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum AttributeStyle {
+pub enum AttributeStyle {
     /// `#[..]`, before an item.
     Outer,
     /// `#![..]`, at the start of a file or block.
@@ -88,18 +103,21 @@ pub(crate) enum AttributeStyle {
 }
 
 /// The position of one attribute among the tokens.
-pub(crate) struct Attribute {
+#[derive(Debug)]
+pub struct Attribute {
     /// The index of the attribute's name.
-    pub(crate) name: usize,
+    pub name: usize,
     /// The indices of the attribute's tokens, from `#` to `]`.
-    pub(crate) tokens: Range<usize>,
+    pub tokens: Range<usize>,
 }
 
 /// A list of attributes that follow each other in the code.
-pub(crate) struct Attributes {
-    pub(crate) list: Vec<Attribute>,
+#[derive(Debug)]
+pub struct Attributes {
+    /// The attributes, in source order.
+    pub list: Vec<Attribute>,
     /// The index of the token after the last attribute.
-    pub(crate) end: usize,
+    pub end: usize,
 }
 
 /// A bracketed group that is being read, and whose closing token is not in the list yet.
@@ -131,7 +149,7 @@ impl Tokens {
 
     /// Converts a tree of tokens into a flat list in source order, with a token for each opening
     /// and closing bracket. Untrusted code may be nested very deeply, so this uses no recursion.
-    fn flatten(stream: TokenStream) -> Self {
+    pub(super) fn flatten(stream: TokenStream) -> Self {
         let mut tokens = Self::default();
         // This stack replaces recursion. Each open group keeps the `rest` of the tokens after it,
         // where the loop resumes once the group ends.
@@ -224,13 +242,13 @@ impl Tokens {
     }
 
     /// Returns the byte range in the text of the token at `at`.
-    pub(crate) fn bytes(&self, at: usize) -> Range<usize> {
+    pub fn bytes(&self, at: usize) -> Range<usize> {
         self.span(at).byte_range()
     }
 
     /// Returns the byte range in the text from the first to the last token of the range `code`,
     /// which must not be empty.
-    pub(crate) fn bytes_of(&self, code: &Range<usize>) -> Range<usize> {
+    pub fn bytes_of(&self, code: &Range<usize>) -> Range<usize> {
         self.bytes(code.start).start..self.bytes(code.end - 1).end
     }
 
@@ -266,7 +284,7 @@ impl Tokens {
     }
 
     /// Returns the literal as it is written, if the token at `key` starts a `key = literal`.
-    pub(crate) fn assigned_literal(&self, key: usize) -> Option<&str> {
+    pub fn assigned_literal(&self, key: usize) -> Option<&str> {
         let has_equals_sign = self.punct(key + 1, '=');
         match self.kind(key + 2)? {
             Kind::Literal(text) if has_equals_sign => Some(text),
@@ -283,28 +301,28 @@ impl Tokens {
     }
 
     /// Returns whether a `{` is at `at`.
-    pub(crate) fn is_brace(&self, at: usize) -> bool {
+    pub fn is_brace(&self, at: usize) -> bool {
         matches!(self.group(at), Some((Delimiter::Brace, _)))
     }
 
     /// Returns whether the body of an item can start at the token index `at`. Braces that are
     /// followed by `>` or `,` are no body, but an argument of a generic type, as in `Buffer<{ SIZE
     /// }>`.
-    pub(crate) fn is_item_body(&self, at: usize) -> bool {
+    pub fn is_item_body(&self, at: usize) -> bool {
         let next = self.after(at);
         self.is_brace(at) && !self.punct(next, '>') && !self.punct(next, ',')
     }
 
     /// If a macro call such as `name!(..)` starts at `at`, returns the index of its opening
     /// bracket.
-    pub(crate) fn macro_arguments(&self, at: usize) -> Option<usize> {
+    pub fn macro_arguments(&self, at: usize) -> Option<usize> {
         let bracket = at + 2;
         let is_call = self.punct(at + 1, '!') && self.group(bracket).is_some();
         is_call.then_some(bracket)
     }
 
     /// Returns the 1-based line and column of a token.
-    pub(crate) fn position(&self, at: usize) -> (u32, u32) {
+    pub fn position(&self, at: usize) -> (u32, u32) {
         let start = self.span(at).start();
         let line = u32::try_from(start.line).unwrap_or(u32::MAX);
         let column = u32::try_from(start.column + 1).unwrap_or(u32::MAX);
@@ -320,7 +338,7 @@ impl Tokens {
     }
 
     /// Returns whether `at` is the end of a group or of the text.
-    pub(crate) fn is_end(&self, at: usize) -> bool {
+    pub fn is_end(&self, at: usize) -> bool {
         matches!(self.kind(at), None | Some(Kind::Close(_)))
     }
 
@@ -333,7 +351,7 @@ impl Tokens {
 
     /// Returns the index of the first token of each comma-separated item in the group that opens at
     /// `open`. There are no items if no group opens there.
-    pub(crate) fn list_items(&self, open: usize) -> impl Iterator<Item = usize> {
+    pub fn list_items(&self, open: usize) -> impl Iterator<Item = usize> {
         let start = match self.group(open) {
             Some(_) => open + 1,
             None => self.len(),
@@ -360,7 +378,7 @@ impl Tokens {
     }
 
     /// Returns the style of the attribute whose `#` is at `at`.
-    pub(crate) fn attribute_style(&self, at: usize) -> AttributeStyle {
+    pub fn attribute_style(&self, at: usize) -> AttributeStyle {
         if self.punct(at + 1, '!') {
             AttributeStyle::Inner
         } else {
@@ -369,7 +387,7 @@ impl Tokens {
     }
 
     /// Reads the consecutive attributes of one `style` that begin at `start`. There may be none.
-    pub(crate) fn attributes(&self, start: usize, style: AttributeStyle) -> Attributes {
+    pub fn attributes(&self, start: usize, style: AttributeStyle) -> Attributes {
         let mut list = Vec::new();
         let mut at = start;
         while let Some((name, end)) = self.attribute(at)
@@ -384,9 +402,35 @@ impl Tokens {
         Attributes { list, end: at }
     }
 
+    /// Returns the text of the tokens `code` without white space, comments, optional commas and
+    /// attributes such as `#[allow]`.
+    pub fn compact(&self, code: Range<usize>) -> String {
+        let mut text = String::new();
+        let mut at = code.start;
+        while at < code.end {
+            if let Some((name, end)) = self.attribute(at)
+                && INERT_ATTRIBUTES.contains(&self.word(name).unwrap_or_default())
+            {
+                at = end;
+                continue;
+            }
+
+            let needs_no_comma =
+                self.is_end(at + 1) || self.is_brace(at + 1) || text.ends_with('}');
+            match &self.list[at].kind {
+                Kind::Punct(',', _) if needs_no_comma => {}
+                Kind::Punct(mark, _) => text.push(*mark),
+                Kind::Word { name: word, .. } | Kind::Literal(word) => text += word,
+                _ => text.extend(self.span(at).source_text()),
+            }
+            at += 1;
+        }
+        text
+    }
+
     /// Returns these tokens without those whose index is in one of the `ranges`. The ranges must be
     /// sorted by their start, and must not separate an opening bracket from its closing bracket.
-    pub(crate) fn without(self, ranges: &[Range<usize>]) -> Self {
+    pub fn without(self, ranges: &[Range<usize>]) -> Self {
         if ranges.is_empty() {
             return self;
         }

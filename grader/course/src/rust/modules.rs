@@ -6,23 +6,19 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::rc::Rc;
 
-use super::cfg::{Cfg, is_test_attribute};
-use super::sources::normalize;
+use super::cfg::Cfg;
+use super::items::{ItemSyntax, TEST_NAMES};
 use super::tokens::{AttributeStyle, Attributes, Tokens, with_lexer};
-use moulinette_course::item_path::join;
-use moulinette_course::module_tree::{ModuleFile, ModuleFolders};
+use crate::item_path::join;
+use crate::module_tree::{ModuleFile, ModuleFolders};
 
-mod syntax;
 #[cfg(test)]
 mod tests;
 
-use syntax::ItemSyntax;
+pub use super::items::Item;
 
 /// Maximum length of a module's path or folder, in bytes. Deeper modules are not read.
 const MAX_PATH_BYTES: usize = 1000;
-/// A private module with one of these names counts as test code, unless library code uses the
-/// module.
-const TEST_NAMES: [&str; 2] = ["test", "tests"];
 
 /// One module of a crate. All ranges are bytes of the module's `file`.
 #[derive(Debug)]
@@ -38,28 +34,6 @@ pub struct Module {
     pub is_test: bool,
     /// The items that the module has in a build with `--test`.
     pub items: Vec<Item>,
-}
-
-/// One item of a module.
-#[derive(Debug)]
-pub struct Item {
-    /// The byte range of the item in its module's file, including the item's attributes.
-    pub bytes: Range<usize>,
-    /// The item's first word after any qualifiers: `fn`, `mod`, `crate`, or the start of a macro's
-    /// path.
-    pub keyword: String,
-    /// The name that the item defines. It is empty for `use` and `impl`, and `*` for a macro call.
-    pub name: String,
-    /// Whether the item exists only for tests.
-    pub is_test: bool,
-    /// Whether the item is a function with a test attribute.
-    pub is_test_function: bool,
-    /// Whether the item defines macros for the items after it.
-    pub defines_macros: bool,
-    /// For a `mod name;`, the file that holds the module.
-    pub file: Option<String>,
-    /// For a `mod name;` whose file does not exist, the paths at which the compiler looks for it.
-    pub(crate) missing_files: Vec<String>,
 }
 
 /// A module whose items are not read yet.
@@ -103,10 +77,31 @@ pub fn read(files: &BTreeMap<String, String>, entry: &str, cfg: &Cfg) -> Vec<Mod
     })
 }
 
+/// Returns the top level and the inline modules of the single file `text`.
+pub fn of_file(text: &str, cfg: &Cfg) -> Vec<Module> {
+    const ROOT: &str = "lib.rs";
+    read(&[(ROOT.to_owned(), text.to_owned())].into(), ROOT, cfg)
+}
+
 /// Returns the modules of a crate like [`read`], but decides only by attributes whether an item is
 /// test code. The name of a module does not matter.
 pub fn read_by_attributes(files: &BTreeMap<String, String>, entry: &str, cfg: &Cfg) -> Vec<Module> {
     with_lexer(|| Reader::new(files, cfg, BTreeSet::new()).read_tree(entry))
+}
+
+/// Turns each test module with a path in `shared` into an ordinary module whose items are all test
+/// code. The items of such a module can then be replaced one by one.
+pub fn open_shared(modules: &mut [Module], shared: &BTreeSet<String>) {
+    for module in modules {
+        let is_opened = module.is_test && shared.contains(&module.path);
+        module.is_test &= !is_opened;
+
+        for item in &mut module.items {
+            let is_shared =
+                item.keyword == "mod" && shared.contains(&join(&module.path, &item.name));
+            item.is_test = (item.is_test || is_opened) && !is_shared;
+        }
+    }
 }
 
 /// Returns whether an inner attribute of the crate root `text` removes the whole crate from a build
@@ -209,7 +204,11 @@ impl<'a> Reader<'a> {
                 continue;
             }
 
-            let item = self.read_item(module, &syntax);
+            let mut item = Item::new(&syntax, self.cfg, 0);
+            if item.keyword == "mod" {
+                self.queue_submodule(module, &syntax, &mut item);
+            }
+
             let is_library_code = !module.is_test && !item.is_test;
             // A module named `test` or `tests` counts as test code, unless library code refers to
             // it. Record such references. A submodule is skipped here, because its items are read
@@ -258,38 +257,11 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// Describes an item of `module`. If the item declares a submodule, also queues the submodule
-    /// to be read.
-    fn read_item(&mut self, module: &Pending, syntax: &ItemSyntax<'_>) -> Item {
-        let tokens = &*module.tokens;
-        let attributes = &syntax.attributes;
-        let mut item = Item {
-            bytes: tokens.bytes_of(&(syntax.start..syntax.end)),
-            keyword: syntax.keyword().to_owned(),
-            name: syntax.name().to_owned(),
-            // The caller passes only items that exist with `--test`. If an ordinary build disables
-            // this one, it exists only for tests.
-            is_test: self.cfg.disables(tokens, attributes),
-            is_test_function: attributes
-                .list
-                .iter()
-                .any(|attribute| is_test_attribute(tokens, attribute.name)),
-            defines_macros: syntax.keyword() == "macro_rules" || syntax.has_attribute("macro_use"),
-            file: None,
-            missing_files: Vec::new(),
-        };
-
-        if item.keyword == "mod" {
-            self.queue_submodule(module, syntax, &mut item);
-        }
-        item
-    }
-
     /// Queues the submodule that `declaration`, a `mod` item of `parent`, declares, so that its
     /// items are read later. Also records in `item`, the description of that `mod` item, the
     /// submodule's file and whether the submodule is test code.
     fn queue_submodule(&mut self, parent: &Pending, declaration: &ItemSyntax<'_>, item: &mut Item) {
-        let submodule = match declaration.module_brace() {
+        let submodule = match declaration.body() {
             Some(brace) => Some(self.open_inline(parent, declaration, brace)),
             None => self.open_file(parent, declaration, item),
         };
@@ -308,7 +280,7 @@ impl<'a> Reader<'a> {
         // A private module named `test` or `tests` is test code. A module with a qualifier such as
         // `pub` may have that name for another reason.
         let is_private_test_module =
-            !declaration.has_qualifiers() && self.test_names.contains(declaration.name());
+            item.visibility.is_empty() && self.test_names.contains(declaration.name());
         item.is_test |= disables_itself || is_private_test_module;
 
         let has_own_file = submodule.opening_brace.is_none();
@@ -362,9 +334,10 @@ impl<'a> Reader<'a> {
             if self.files.contains_key(&candidate.path) {
                 return self.open(join(&parent.path, name), candidate);
             }
-            // `normalize` drops a path that leaves the Cargo package, because no uploaded file may
-            // go there.
-            missing_files.extend(normalize(&candidate.path));
+            // No uploaded file may go outside the Cargo package.
+            if !candidate.path.starts_with("../") && !candidate.path.starts_with('/') {
+                missing_files.push(candidate.path);
+            }
         }
 
         item.missing_files = missing_files;

@@ -3,7 +3,6 @@
 
 use std::ops::Range;
 
-use proc_macro2::{Delimiter, Group, TokenStream, TokenTree};
 use syn::punctuated::Punctuated;
 use syn::spanned::Spanned;
 use syn::visit::{self, Visit};
@@ -11,6 +10,10 @@ use syn::{
     Block, GenericArgument, PathArguments, ReturnType, Signature, Token, Type, TypeImplTrait,
     TypeParamBound,
 };
+
+use moulinette_course::rust::cfg::Cfg;
+use moulinette_course::rust::items::{self, Item};
+use moulinette_course::rust::tokens::compact;
 
 /// The traits for which the iterators of several bodies can be given one type.
 const ITERATORS: [&str; 3] = ["Iterator", "DoubleEndedIterator", "ExactSizeIterator"];
@@ -66,25 +69,20 @@ impl Body {
 
 /// A source file, and the positions of the function bodies for which a variant can be selected at
 /// run time. Nested functions count as part of the body around them.
-pub(super) struct Outline<'t> {
+pub(super) struct Bodies<'t> {
     pub(super) text: &'t str,
     pub(super) bodies: Vec<Body>,
-    /// The number of inline modules around the item that is being visited.
-    depth: usize,
 }
 
-impl<'t> Outline<'t> {
-    /// Finds the function bodies in the source file `text`. A file with a syntax error has none.
+impl<'t> Bodies<'t> {
+    /// Finds the function bodies in the source file `text`.
     pub(super) fn of(text: &'t str) -> Self {
-        let mut outline = Self {
+        let mut found = Self {
             text,
             bodies: Vec::new(),
-            depth: 0,
         };
-        if let Ok(file) = syn::parse_file(text) {
-            outline.visit_file(&file);
-        }
-        outline
+        found.add(&items::read(text, Cfg::host()), 0);
+        found
     }
 
     /// Returns the file's tokens as text, without comments and with every function body replaced by
@@ -99,68 +97,28 @@ impl<'t> Outline<'t> {
         }
         without_bodies += &self.text[copied_until..];
 
-        match without_bodies.parse::<TokenStream>() {
-            Ok(tokens) => strip_docs(tokens).to_string(),
+        match compact(&without_bodies) {
             // A file that cannot be tokenized only matches an identical file.
-            Err(_) => self.text.to_owned(),
+            tokens if tokens.is_empty() => self.text.to_owned(),
+            tokens => tokens,
         }
     }
 
-    fn add_body(&mut self, signature: &Signature, block: &Block) {
-        self.bodies.extend(Body::new(signature, block, self.depth));
-    }
-}
+    /// Adds the bodies of the valid functions among `items`, which are in `depth` inline modules.
+    fn add(&mut self, items: &[Item], depth: usize) {
+        for item in items.iter().filter(|item| !item.is_macro_call()) {
+            self.add(&item.children, depth + usize::from(item.keyword == "mod"));
 
-impl Visit<'_> for Outline<'_> {
-    fn visit_item_mod(&mut self, module: &syn::ItemMod) {
-        self.depth += 1;
-        visit::visit_item_mod(self, module);
-        self.depth -= 1;
-    }
-
-    fn visit_item_fn(&mut self, function: &syn::ItemFn) {
-        self.add_body(&function.sig, &function.block);
-    }
-
-    fn visit_impl_item_fn(&mut self, function: &syn::ImplItemFn) {
-        self.add_body(&function.sig, &function.block);
-    }
-
-    fn visit_trait_item_fn(&mut self, function: &syn::TraitItemFn) {
-        if let Some(body) = &function.default {
-            self.add_body(&function.sig, body);
-        }
-    }
-}
-
-/// Removes doc comments, which the tokenizer has turned into `#[doc = ..]` or `#![doc = ..]`.
-fn strip_docs(tokens: TokenStream) -> TokenStream {
-    let mut kept: Vec<TokenTree> = Vec::new();
-    for token in tokens {
-        match token {
-            TokenTree::Group(group) if is_doc_attribute(&group) => {
-                kept.pop_if(|last| is_punctuation(last, '!'));
-                kept.pop_if(|last| is_punctuation(last, '#'));
+            if item.keyword == "fn"
+                && let Some(bytes) = item.body.clone()
+                && let Ok(function) =
+                    syn::parse_str::<syn::ImplItemFn>(&self.text[item.bytes.clone()])
+                && let Some(body) = Body::new(&function.sig, &function.block, depth)
+            {
+                self.bodies.push(Body { bytes, ..body });
             }
-            TokenTree::Group(group) => {
-                let inner = strip_docs(group.stream());
-                kept.push(Group::new(group.delimiter(), inner).into());
-            }
-            other => kept.push(other),
         }
     }
-    kept.into_iter().collect()
-}
-
-/// Returns whether the group is `[doc ..]`.
-fn is_doc_attribute(group: &Group) -> bool {
-    let first = group.stream().into_iter().next();
-    group.delimiter() == Delimiter::Bracket
-        && matches!(first, Some(TokenTree::Ident(name)) if name == "doc")
-}
-
-fn is_punctuation(token: &TokenTree, mark: char) -> bool {
-    matches!(token, TokenTree::Punct(punct) if punct.as_char() == mark)
 }
 
 /// Returns the byte range of a block in its file, braces included.
@@ -195,11 +153,6 @@ pub(super) fn associated_type<'b>(bounds: &'b Bounds, traits: &[&str]) -> Option
         }
     }
     None
-}
-
-/// Returns whether the return type contains an `impl Trait`.
-pub(super) fn returns_impl_trait(signature: &Signature) -> bool {
-    count_impl_traits(signature) > 0
 }
 
 /// Counts the `impl Trait` in the return type, at any depth.

@@ -169,7 +169,11 @@ impl Splitter<'_> {
         // counts as ordinary code, because it may be all that an exercise asks for.
         let tokens = self.tokens;
         if tokens.keyword(code.start) == Some("use") && code.start >= self.import_end {
-            self.import_end = definitions::find_semicolon(tokens, code.start);
+            let is_last = |at: &usize| tokens.punct(*at, ';') || tokens.is_end(tokens.after(*at));
+            self.import_end = tokens
+                .siblings(code.start)
+                .find(is_last)
+                .unwrap_or(code.end);
         }
         let fragment = self.describe(self.classify(&code), code);
 

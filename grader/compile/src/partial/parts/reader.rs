@@ -8,8 +8,8 @@ use std::ops::Range;
 
 use proc_macro2::TokenTree;
 use syn::{
-    Attribute, Fields, Ident, ImplItem, Item, ItemExternCrate, ItemFn, ItemImpl, ItemMacro,
-    ItemMod, ItemTrait, Signature, TraitItem, Type, Visibility,
+    Fields, Ident, ImplItem, Item, ItemExternCrate, ItemFn, ItemImpl, ItemMacro, ItemMod,
+    ItemTrait, Signature, TraitItem, Type, Visibility,
 };
 
 use super::blocks::Block;
@@ -20,6 +20,7 @@ use crate::partial::imports::Import;
 use crate::partial::macros::Definition;
 use crate::partial::token_text::{first_segment, last_segment};
 use crate::partial::{Module, Role};
+use moulinette_course::rust::cfg::is_test_function;
 use moulinette_course::source_edit::bytes;
 
 /// Adds the `items` of `text`, which is the contents of `module`, to `outline`.
@@ -106,7 +107,7 @@ impl Reader<'_> {
     /// become children of the function.
     fn read_function(&mut self, item: &ItemFn) {
         let function = self.add_function(&item.sig, Some(&item.block), bytes(item));
-        self.outline.parts[function].is_test = item.attrs.iter().any(is_test_attribute);
+        self.outline.parts[function].is_test = is_test_function(&item.attrs);
         // The runner calls `pub` functions by name. `pub(super)` helpers can be removed.
         if matches!(item.vis, Visibility::Public(_)) {
             self.require(function);
@@ -362,10 +363,4 @@ impl Reader<'_> {
     fn require(&mut self, index: usize) {
         self.outline.parts[index].is_required = self.is_driver;
     }
-}
-
-/// Returns whether `attribute` makes a test, like `#[test]`, `#[tokio::test]` or `#[rstest]`.
-fn is_test_attribute(attribute: &Attribute) -> bool {
-    let name = last_segment(attribute.path());
-    name.contains("test") || name == "quickcheck"
 }

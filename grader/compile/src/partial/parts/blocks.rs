@@ -15,6 +15,7 @@ use proc_macro2::TokenTree;
 use syn::ItemMacro;
 
 use crate::partial::token_text::{last_segment, one_line, words};
+use moulinette_course::rust::{cfg::Cfg, items};
 use moulinette_course::source_edit::bytes;
 
 /// The macros of other crates that treat each function or static in their arguments separately.
@@ -69,15 +70,22 @@ impl Block {
         } else {
             0
         };
-        let Some((settings, item_tokens)) = tokens.split_at_checked(settings_length) else {
+        let Some(settings) = tokens.get(..settings_length) else {
             return Self::default();
         };
 
-        let mut items = split_items(item_tokens, text);
-        if name == "quickcheck" {
-            // This macro adds `#[test]` itself.
-            for item in &mut items {
-                item.is_test = true;
+        let start = bytes(call).start;
+        let read = items::read(&text[bytes(call)], Cfg::host());
+        let mut items = Vec::new();
+        for (item, parent) in items::walk(&read) {
+            let is_direct = parent.is_some_and(|it| it.keyword == "mod" || it.bytes.start == 0);
+            if is_direct && item.keyword != "mod" {
+                items.push(BlockItem {
+                    name: item.name.replace('*', ""),
+                    whole: start + item.bytes.start..start + item.bytes.end,
+                    // `quickcheck!` adds `#[test]` itself.
+                    is_test: item.has_tests() || name == "quickcheck",
+                });
             }
         }
 
@@ -107,63 +115,4 @@ fn divider(call: &ItemMacro, settings: &[TokenTree], text: &str) -> String {
     let settings = one_line(settings.iter().cloned().collect());
 
     format!("{close}{semicolon} {head}{open}{settings}")
-}
-
-/// Splits `tokens`, the arguments of a macro such as `proptest!`, into functions and statics,
-/// including those in nested modules. `text` is the source of the file.
-///
-/// Such macros have a syntax of their own, so an item is simply taken to end with `;` or with a
-/// body in braces.
-fn split_items(tokens: &[TokenTree], text: &str) -> Vec<BlockItem> {
-    // `words` has the text of each token. A whole group in braces is the single word `{`.
-    let words = words(tokens);
-    let mut items = Vec::new();
-    let mut start = 0;
-
-    for (end, last) in tokens.iter().enumerate() {
-        let item_words = &words[start..=end];
-        let ends_with_braces = words[end] == "{";
-        // In `static S: T = T { .. };` the braces are not a body.
-        let ends_with_body = ends_with_braces && !contains(item_words, "=");
-
-        if let TokenTree::Group(body) = last
-            && ends_with_braces
-            && contains(item_words, "mod")
-        {
-            items.extend(split_items(&Vec::from_iter(body.stream()), text));
-            start = end + 1;
-        } else if ends_with_body || words[end] == ";" || end + 1 == tokens.len() {
-            let whole = tokens[start].span().byte_range().start..last.span().byte_range().end;
-
-            // This matches `#[test]`, and also attributes such as `#[tokio::test]`.
-            let has_test_attribute = text[whole.clone()].replace(' ', "").contains("test]");
-            items.push(BlockItem {
-                name: item_name(item_words).to_owned(),
-                whole,
-                is_test: has_test_attribute,
-            });
-            start = end + 1;
-        }
-    }
-    items
-}
-
-fn contains(words: &[String], wanted: &str) -> bool {
-    words.iter().any(|word| word == wanted)
-}
-
-/// Returns the name of the function or static whose tokens are `words`: the word after `fn`,
-/// `static` or `static ref`. The result is empty if there is no such word, or if `paste!` builds
-/// the name from `[<..>]`.
-fn item_name(words: &[String]) -> &str {
-    let mut follows_keyword = false;
-    for word in words {
-        match word.as_str() {
-            "fn" | "static" | "ref" => follows_keyword = true,
-            "[" if follows_keyword => return "",
-            name if follows_keyword => return name,
-            _ => {}
-        }
-    }
-    ""
 }

@@ -1,6 +1,6 @@
 //! Splits a file into the functions and statements that lints compare with the starter's.
 //!
-//! The parts are read from tokens, so macros are not expanded. An outline therefore only tells who
+//! The parts are read from tokens, so macros are not expanded. They therefore only tell who
 //! wrote some code. Whether the code is compiled, and what it does, is for the compiler to say.
 
 use std::collections::BTreeSet;
@@ -8,17 +8,18 @@ use std::ops::Range;
 
 use super::cfg::Cfg;
 use super::tokens::{Tokens, with_lexer};
+use moulinette_course::rust::items;
 
 mod closures;
 mod definitions;
-mod fragments;
+mod split;
 
 pub use definitions::Definition;
-pub use fragments::{Fragment, FragmentKind};
+pub use split::{Fragment, FragmentKind};
 
 /// The parts of one file. All lists are in source order, and all ranges are bytes of the file.
 #[derive(Debug, Default)]
-pub struct Outline {
+pub struct SplitFile {
     /// The functions, macros, constants and aliases. A definition inside another is not listed.
     pub definitions: Vec<Definition>,
     /// The names of the structs, enums and unions.
@@ -27,10 +28,10 @@ pub struct Outline {
     pub fragments: Vec<Fragment>,
 }
 
-impl Outline {
-    /// Reads the outline of the source file `text`. Tests, and other parts that a build with the
+impl SplitFile {
+    /// Splits the source file `text`. Tests, and other parts that a build with the
     /// options `cfg` seems to exclude, are marked as not enabled. A text that cannot be split into
-    /// tokens has an empty outline.
+    /// tokens has no parts.
     pub fn read(text: &str, cfg: &Cfg) -> Self {
         // `with_lexer` runs the closure on a short-lived thread, which frees the lexer's memory.
         with_lexer(|| {
@@ -46,9 +47,9 @@ impl Outline {
                 }
             }
 
-            let definitions = definitions::read(&tokens, &is_enabled);
+            let definitions = definitions::read(&items::of_tokens(&tokens, cfg), &starts);
             Self {
-                fragments: fragments::split(&tokens, &definitions, &is_enabled),
+                fragments: split::split(&tokens, &definitions, &is_enabled),
                 definitions,
                 types,
             }
@@ -66,8 +67,8 @@ mod tests {
     use super::*;
     use crate::cfg::host_triple;
 
-    fn read(text: &str) -> Outline {
-        Outline::read(text, &Cfg::new(&host_triple(), &[], true))
+    fn read(text: &str) -> SplitFile {
+        SplitFile::read(text, &Cfg::new(&host_triple(), &[], true))
     }
 
     #[test]

@@ -1,0 +1,14 @@
+//! The reader of Rust source, for the course's code and for students' code.
+//!
+//! The reader works on [`tokens`], so it accepts code with syntax errors and takes linear time.
+//! [`items`] lists the items of one file, and [`modules`] the items of a crate. [`cfg`](mod@cfg)
+//! decides which code is a test, and which code a build leaves out. Macros are not expanded.
+//!
+//! Code that needs types or expressions parses the course's own files with `syn`, and still asks
+//! this reader whether an item is a test.
+
+pub mod cfg;
+pub mod imports;
+pub mod items;
+pub mod modules;
+pub mod tokens;
