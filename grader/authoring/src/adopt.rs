@@ -6,7 +6,7 @@
 //!    `settings`.
 //! 3. `trial` grades the solution and the starter of each new exercise in a temporary course. If
 //!    the solution fails a test, `needs` searches for a setting that helps, and the trial is
-//!    repeated. If no setting helps, `failures` skips the test.
+//!    repeated. If no setting helps, `failures` skips a test that cargo fails too.
 //! 4. The exercises that pass their trial become the course. The [`Summary`] says why the other
 //!    crates were left out. If the course exists already, `existing` merges the new exercises into
 //!    it.
@@ -22,6 +22,7 @@ use futures_util::stream::{self, StreamExt};
 use moulinette_course::embedded::Blob;
 use moulinette_course::{Course, skeleton};
 use moulinette_engine::grade::Grader;
+use moulinette_model::ids::{CheckId, ExerciseId};
 
 use moulinette_host::scheduler;
 
@@ -34,6 +35,7 @@ mod counts;
 mod crate_copy;
 mod crates;
 mod differences;
+mod earlier;
 mod empty_starter;
 mod error;
 mod existing;
@@ -44,6 +46,7 @@ mod ids;
 mod lint_settings;
 mod needs;
 mod new_exercise;
+mod oracle;
 mod pairing;
 mod partners;
 mod private_crates;
@@ -84,6 +87,8 @@ pub struct Inputs<'a> {
     pub tests: Option<&'a Path>,
     /// Whether tests marked `#[ignore]` are graded.
     pub include_ignored: bool,
+    /// The tests that the instructor leaves out, each with its exercise.
+    pub skip: &'a [(ExerciseId, CheckId)],
     /// The course in which to add or update the exercises, if it exists already.
     pub course: Option<&'a Path>,
     /// The sources of the runtime crates, such as the judge and the runner, which are embedded in
@@ -121,8 +126,23 @@ impl Adoption {
         // Give each pair an ID. An exercise that the course already has keeps its ID.
         let names = existing.keep_names(&pairs, ids::assign(&pairs));
 
+        if let Some((id, _)) = inputs
+            .skip
+            .iter()
+            .find(|(id, _)| names.iter().all(|it| it.id != *id))
+        {
+            return Err(TestsError::UnknownExercise(id.clone()).into());
+        }
+        for (pair, name) in pairs.iter().zip(&names).filter(|(it, _)| it.has_starter) {
+            helpers
+                .exercises
+                .insert(pair.starter.dir.clone(), name.id.clone());
+        }
+
         let mut pending = Vec::new();
+        let mut refused = BTreeMap::new();
         for (pair, name) in pairs.iter().zip(names) {
+            let id = name.id.clone();
             let exercise = NewExercise::new(pair, name, inputs, &mut helpers);
 
             // `admit` checks the exercise against the existing course. A fault in the instructor's
@@ -130,11 +150,13 @@ impl Adoption {
             match exercise.and_then(|exercise| existing.admit(exercise)) {
                 Ok(admitted) => pending.push(admitted),
                 Err(error) if error.is_input_fault() => {
+                    refused.insert(id, error.to_string());
                     summary.leave_out(pair.starter.label(), error);
                 }
                 Err(error) => return Err(error),
             }
         }
+        earlier::attach(&mut pending, &refused, &mut summary);
 
         Ok(Self {
             runtimes: inputs.runtimes,
@@ -194,6 +216,15 @@ impl Adoption {
         while let Some((index, conflict)) = self.find_helper_conflict()? {
             let (exercise, _) = self.passed.remove(index);
             self.summary.leave_out(&exercise.label, conflict);
+        }
+
+        let ids = self
+            .passed
+            .iter()
+            .map(|(it, _)| it.name.id.clone())
+            .collect();
+        for (exercise, _) in &mut self.passed {
+            earlier::detach(exercise, &ids);
         }
 
         let adopted = self.passed.iter().map(|(exercise, _)| exercise);

@@ -228,7 +228,34 @@ impl Writer<'_> {
             add_in_all_languages(&mut files, course, &catalog.packages[id], &manifest)?;
         }
         self.update_files(&files, record)?;
+
+        for package in catalog.packages.values() {
+            self.write_earlier_starters(course, catalog, package)?;
+        }
         Ok(folders)
+    }
+
+    /// Writes the starter of each crate that `package` builds on, unless the student has the crate.
+    fn write_earlier_starters(
+        &mut self,
+        course: &Course,
+        catalog: &Catalog,
+        package: &Package,
+    ) -> Result<(), RepositoryError> {
+        for id in package.exercise.earlier.iter().map(|it| &it.id) {
+            if self.root.join(id.as_str()).exists()
+                || starter::find_renamed(self.root, catalog, id).is_some()
+            {
+                continue;
+            }
+
+            for (path, bytes) in starter::manifest(course, package).export(course, &locate)? {
+                if Path::new(&path).starts_with(id.as_str()) {
+                    self.create(&path, &bytes)?;
+                }
+            }
+        }
+        Ok(())
     }
 
     /// Notes the Cargo workspace of each exercise in the summary: the shared workspace at the root

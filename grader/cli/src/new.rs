@@ -8,7 +8,7 @@ use super::{CliError, Common, Exit, Program, current_course, output, session};
 use moulinette_authoring::adopt::{self, Adoption, Files, Inputs};
 use moulinette_course::skeleton;
 use moulinette_model::advise;
-use moulinette_model::ids::ExerciseId;
+use moulinette_model::ids::{CheckId, ExerciseId};
 
 mod workflows;
 
@@ -55,6 +55,15 @@ pub struct AdoptArgs {
     /// Also grade the tests that are marked #[ignore]
     #[arg(long, requires = "solutions")]
     include_ignored: bool,
+    /// Leave out a test, such as stack/spec/pops (can be repeated)
+    #[arg(long, value_name = "TEST", requires = "solutions", value_parser = parse_test)]
+    skip: Vec<(ExerciseId, CheckId)>,
+}
+
+fn parse_test(text: &str) -> Result<(ExerciseId, CheckId), &'static str> {
+    let (exercise, check) = text.split_once('/').unwrap_or_default();
+    let test = exercise.parse().ok().zip(check.parse().ok());
+    test.ok_or("write the exercise and the test, as in `stack/spec/pops`")
 }
 
 /// Runs the command `new`, which starts a course, adopts existing crates as a course, or adds an
@@ -77,6 +86,7 @@ pub(super) fn run(action: &NewAction, common: &Common) -> Result<Exit, CliError>
                     solutions,
                     tests: crates.tests.as_deref(),
                     include_ignored: crates.include_ignored,
+                    skip: &crates.skip,
                     // This is `Some` if the crates are added to a course that exists.
                     course: is_course(dir).then_some(dir),
                 };

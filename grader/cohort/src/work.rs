@@ -91,12 +91,11 @@ pub(super) fn agree<Digest: PartialEq>(
 
 fn digest_outcome(outcome: &LoadOutcome) -> String {
     let bytes = match outcome {
-        LoadOutcome::Received(sources) => serde_json::to_vec(&(
-            &sources.files,
-            &sources.assets,
-            &sources.manifest,
-            &sources.workspace,
-        )),
+        LoadOutcome::Received(sources) => {
+            let crates = sources.with_earlier();
+            let files = crates.map(|it| (&it.files, &it.assets, &it.manifest, &it.workspace));
+            serde_json::to_vec(&Vec::from_iter(files))
+        }
         LoadOutcome::Malformed(findings) => serde_json::to_vec(findings),
     };
     storage::digest(&bytes.expect("all keys are strings"))

@@ -140,7 +140,18 @@ impl Context {
         errors: &[CompileError],
     ) -> BTreeSet<GeneralCrate> {
         let host = self.env.toolchain.host();
-        general_crates::choose(admitted, &self.kit.allowed, host, errors)
+        let mut crates = general_crates::choose(admitted, &self.kit.allowed, host, errors);
+        for rebuilt in &self.kit.rebuilt {
+            if let Some(own) = rebuilt.find_in(admitted) {
+                crates.extend(general_crates::choose(
+                    own,
+                    &rebuilt.dependencies,
+                    host,
+                    errors,
+                ));
+            }
+        }
+        crates
     }
 
     /// Like [`Self::with_crates`], for all the general crates of the exercise.

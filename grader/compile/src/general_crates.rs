@@ -125,6 +125,7 @@ mod tests {
         exercise.general_crates = crates::general(&built_in_course()).unwrap();
 
         let own = Library {
+            is_rebuilt: false,
             name: "rand".to_owned(),
             package: "rand".to_owned(),
             has_own_source: false,

@@ -51,6 +51,7 @@ mod first_error;
 mod general;
 mod judge_build;
 mod locks;
+mod original;
 mod package_graph;
 mod prune;
 pub mod published;
@@ -60,12 +61,13 @@ mod versions;
 mod workspace;
 
 pub use cargo::version as cargo_version;
-pub use cargo_verdict::CargoVerdict;
+pub use cargo_verdict::{CargoBuild, CargoVerdict};
 pub(crate) use error::file_error;
 pub use error::{KitError, ManifestError};
-pub use files::{ExerciseKit, Judged, Library};
+pub use files::{ExerciseKit, Judged, Library, Rebuilt};
 pub(crate) use general::GeneralRequest;
 pub use judge_build::JudgeBuild;
+pub use original::Original;
 
 /// The name of the cargo profile with which kits are built. The profile optimises lightly, apart
 /// from some [judges](JudgeBuild).

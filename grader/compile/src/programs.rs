@@ -175,7 +175,9 @@ fn needs_tests(context: &Context, scope: &Scope) -> bool {
 /// Budgets can then be measured on a build that has debug assertions.
 fn can_be_measured(admitted: &Admitted) -> bool {
     // Debug assertions also make the standard library check the preconditions of unsafe functions.
-    if admitted.exercise().may_use(Module::Unsafe) {
+    if admitted.exercise().may_use(Module::Unsafe)
+        || !admitted.earlier().iter().all(can_be_measured)
+    {
         return false;
     }
 
@@ -397,13 +399,13 @@ impl Compilations {
 
 /// Returns the paths of the submission's Rust files, except those that the course's tests replace.
 fn own_files(admitted: &Admitted) -> Arc<BTreeSet<String>> {
-    let paths = admitted.sources().files.keys();
-    Arc::new(
-        paths
-            .filter(|path| !is_test_data(admitted, path))
-            .cloned()
-            .collect(),
-    )
+    let sources = admitted.sources();
+    let mut paths = BTreeSet::from_iter(sources.files.keys().cloned());
+    paths.retain(|path| !is_test_data(admitted, path));
+    for (id, earlier) in &sources.earlier {
+        paths.extend(earlier.files.keys().map(|path| format!("{id}/{path}")));
+    }
+    Arc::new(paths)
 }
 
 /// Returns whether all `selected` test programs have the same target kind as the suite's first

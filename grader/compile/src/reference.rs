@@ -1,5 +1,6 @@
 //! Compiles known-good code, such as the reference solution, the same way as a submission.
 
+use std::collections::BTreeMap;
 use std::fmt::Display;
 
 use super::context::Context;
@@ -8,6 +9,7 @@ use super::rustc::{BuildError, Builder, Crates, Emit};
 use moulinette_course::Course;
 use moulinette_course::catalog::Package;
 use moulinette_model::exercise::Exercise;
+use moulinette_model::ids::ExerciseId;
 use moulinette_model::run_results::RunResults;
 use moulinette_submission::load::Sources;
 use moulinette_submission::policy::{self, Admission, Admitted};
@@ -44,7 +46,10 @@ pub fn starter(course: &Course, package: &Package) -> Sources {
 /// Only the files there in which students write code count as code.
 fn sources_below(course: &Course, package: &Package, part: &str) -> Sources {
     let root = format!("{part}/{}/", package.exercise.id);
-    let mut sources = Sources::default();
+    let mut sources = Sources {
+        earlier: earlier(course, &package.exercise, part),
+        ..Sources::default()
+    };
     for (full_path, bytes) in course.below(&root) {
         let path = &full_path[root.len()..];
         let top_level = path.split('/').next().unwrap_or(path);
@@ -75,6 +80,18 @@ fn sources_below(course: &Course, package: &Package, part: &str) -> Sources {
         sources.workspace = course.text("Cargo.toml").map(Into::into);
     }
     sources
+}
+
+/// Returns the crates that `exercise` builds on. `part` is `reference` or `templates`.
+pub fn earlier(course: &Course, exercise: &Exercise, part: &str) -> BTreeMap<ExerciseId, Sources> {
+    let mut crates = BTreeMap::new();
+    for Exercise { id, .. } in &exercise.earlier {
+        crates.insert(
+            id.clone(),
+            Sources::of_path_crate(course, &format!("{part}/{id}")),
+        );
+    }
+    crates
 }
 
 fn to_text(bytes: &[u8]) -> String {
@@ -171,5 +188,7 @@ pub(super) fn invalid(exercise: &Exercise, problem: impl Display) -> BuildError 
 
 /// Returns whether the submission has the reference's code.
 pub fn is_reference(context: &Context, admitted: &Admitted) -> bool {
-    admitted.sources().files == sources(&context.env.course, &context.package).files
+    let reference = sources(&context.env.course, &context.package);
+    let submitted = admitted.sources().with_earlier().map(|it| &it.files);
+    submitted.eq(reference.with_earlier().map(|it| &it.files))
 }

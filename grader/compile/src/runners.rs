@@ -117,11 +117,18 @@ fn copy_library(crates: &Crates, builder: &Builder<'_>) -> Result<Crates, BuildE
         return Ok(copy);
     };
 
-    let bytes = fs::read(library).map_err(|source| BuildError::Read {
-        path: library.with_file_name(""),
-        source,
-    })?;
-    write(&builder.library(), bytes)?;
+    let path_crates = builder
+        .kit
+        .rebuilt
+        .iter()
+        .map(|it| it.library.path.as_os_str());
+    for name in path_crates.chain(library.file_name()) {
+        let bytes = fs::read(library.with_file_name(name)).map_err(|source| BuildError::Read {
+            path: library.with_file_name(""),
+            source,
+        })?;
+        write(&builder.library().with_file_name(name), bytes)?;
+    }
 
     copy.library = Some(builder.library());
     Ok(copy)

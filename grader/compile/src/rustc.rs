@@ -37,6 +37,7 @@ mod lint_tools;
 mod lints;
 mod manifest_settings;
 mod merge_search;
+mod path_crates;
 mod probe;
 mod program;
 mod restrictions;
@@ -119,8 +120,12 @@ impl Builder<'_> {
         self.add_codegen_flags(&mut job);
 
         // `--remap-path-prefix` takes `FROM=TO`. `root.join("=")` gives `ROOT/=`, whose empty `TO`
-        // strips `root` from the start of paths.
-        job.args.push(flag("--remap-path-prefix=", &root.join("=")));
+        // strips `root` from the start of paths. The files of a path crate start with its name.
+        let shown = self.kit.subject.as_ref().map_or("", |it| &it.name);
+        job.args.push(flag(
+            "--remap-path-prefix=",
+            &root.join(format!("={shown}")),
+        ));
 
         if self.kit.is_instrumented
             && let Some(judged) = &self.kit.judged
@@ -142,6 +147,10 @@ impl Builder<'_> {
         // `reads` lists the paths that the sandbox lets the compiler read.
         job.reads = vec![self.kit.dependencies.clone()];
         job.reads.extend(self.toolchain.readable());
+        if !self.kit.rebuilt.is_empty() {
+            job.args.push(flag("-Ldependency=", &self.out()));
+            job.reads.push(self.out());
+        }
         job.env = vec![("PATH".into(), toolchain::PATH.into())];
 
         // Apply the exercise's table `[cargo]`, which stands in for cargo's configuration file.
@@ -175,12 +184,10 @@ impl Builder<'_> {
     /// Gives a job the files and settings from the reference's build script, if the exercise has
     /// generated code.
     fn add_build_script_output(&self, job: &mut Job) {
-        let Some(generated) = &self.kit.generated else {
-            return;
-        };
-
-        job.reads.push(generated.clone());
-        job.env.push(("OUT_DIR".into(), generated.into()));
+        if let Some(generated) = &self.kit.generated {
+            job.reads.push(generated.clone());
+            job.env.push(("OUT_DIR".into(), generated.into()));
+        }
         for (name, value) in &self.kit.script_env {
             job.env.push((name.into(), value.into()));
         }
@@ -233,7 +240,8 @@ impl Builder<'_> {
 
     /// Lets a job import the compiled `library` as `name`.
     fn link_crate(&self, job: &mut Job, name: &str, library: &Path) {
-        job.args.push(extern_flag(name, library));
+        // Only a rebuilt crate has a relative path.
+        job.args.push(extern_flag(name, &self.out().join(library)));
 
         // The kit has a separate `.rmeta` file only if the library itself lacks the metadata.
         let metadata = library.with_extension("rmeta");

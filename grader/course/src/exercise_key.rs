@@ -56,7 +56,12 @@ pub fn exercise_key(course: &Course, exercise: &ExerciseId) -> String {
 
     // These are the course's own crates, which references and starters depend on by path.
     for folder in course.path_crates() {
-        for (path, bytes) in course.below(folder) {
+        // A kit is built with the solution of each starter among them.
+        let solution = folder
+            .strip_prefix("templates/")
+            .map(|id| format!("reference/{id}"));
+        let solved = solution.iter().flat_map(|it| course.below(it));
+        for (path, bytes) in course.below(folder).chain(solved) {
             hash_without_prose(&mut hasher, path, bytes);
         }
     }

@@ -135,6 +135,12 @@ impl Manifest {
         self.get(&["lib", "name"])?.as_str()
     }
 
+    /// Returns the root file that the library has, if there is a library.
+    pub fn library_path(&self) -> &str {
+        let declared = self.get(&["lib", "path"]).and_then(Value::as_str);
+        declared.unwrap_or("src/lib.rs").trim_start_matches("./")
+    }
+
     /// Returns the name by which code imports the library: the `name` in `[lib]`, or by default the
     /// name of the package. Each `-` becomes `_`.
     pub fn library_name(&self) -> Option<String> {

@@ -24,7 +24,7 @@ pub struct PortableManifest {
 /// The error for a path crate that students would get, although it is part of a solution.
 #[derive(Debug, thiserror::Error)]
 #[error(
-    "a manifest depends on `{folder}`, which is part of a solution; move the code that students may have to `crates/`"
+    "a manifest depends on `{folder}`, which is part of a solution; move the code that students may have to `crates/`, or depend on the starter in `templates/` to use each student's own crate"
 )]
 pub struct SolutionCrate {
     folder: String,
@@ -84,7 +84,9 @@ impl PortableManifest {
         let mut missing = reference.dependencies_for_tests();
         missing.retain(|dependency| {
             let is_declared = declared.iter().any(|own| own.name == dependency.name);
-            !is_declared && mentions_crate(&public_code, dependency.name)
+            let starter = dependency.path().filter(|path| *path != self.folder);
+            let is_earlier = starter.and_then(starter_id).is_some();
+            !is_declared && (is_earlier || mentions_crate(&public_code, dependency.name))
         });
 
         for dependency in missing {
@@ -229,6 +231,12 @@ impl PortableManifest {
             .move_dependencies(|folder| relative(&own_folder, &locate(folder)));
         self.contents.into_text()
     }
+}
+
+/// Returns the `ID` of a `folder` of the form `templates/ID`. A dependency on such a folder stands
+/// for the student's own crate.
+pub fn starter_id(folder: &str) -> Option<ExerciseId> {
+    folder.strip_prefix("templates/")?.parse().ok()
 }
 
 /// Returns whether `code` has a path into the crate `name`, or an `extern crate` for it.

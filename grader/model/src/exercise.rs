@@ -114,6 +114,10 @@ pub struct Exercise {
     /// The crate that students begin with.
     #[serde(skip)]
     pub starter: Starter,
+    /// The student's other crates that this exercise builds on. Each has the policy of this
+    /// exercise, and no tests.
+    #[serde(skip)]
+    pub earlier: Vec<Exercise>,
 }
 
 /// A binary target of the reference.
@@ -242,6 +246,20 @@ impl Module {
 }
 
 impl Exercise {
+    /// Returns the settings for a library with the root file `entry` that this exercise depends on.
+    #[must_use]
+    pub fn for_dependency(&self, entry: &str) -> Self {
+        Self {
+            entry: entry.to_owned(),
+            tests: TestSettings::default(),
+            lints: Vec::new(),
+            shims: Vec::new(),
+            programs: Vec::new(),
+            earlier: Vec::new(),
+            ..self.clone()
+        }
+    }
+
     /// Returns the name that the entry file has as a module, such as `crdt` for `src/crdt.rs`.
     pub fn entry_module(&self) -> &str {
         let file_name = self.entry.rsplit('/').next().unwrap_or_default();

@@ -89,6 +89,7 @@ pub fn subject(id: &str, criteria: Vec<Criterion>) -> Subject {
         ..Requirement::default()
     };
     let exercise = Exercise {
+        earlier: Vec::new(),
         id: exercise_id(id),
         title: "Title".into(),
         summary: "summary".into(),

@@ -3,6 +3,7 @@
 use super::modules::parent;
 use super::sources::Sources;
 use super::student_manifest;
+use moulinette_course::Course;
 use moulinette_course::module_tree::other_module_file;
 use moulinette_model::exercise::Exercise;
 use moulinette_model::locale::msg;
@@ -28,16 +29,60 @@ impl Sources {
     /// Adds the files of the starter that a partial upload lacks. A whole crate stays as it is.
     pub fn complete(&mut self, exercise: &Exercise) {
         let starter = &exercise.starter;
-        for path in self.lacking(exercise) {
-            let bytes = &starter.files[path];
+        let lacking = self.lacking(exercise).into_iter();
+        self.add(
+            lacking.map(|path| (path, &starter.files[path][..])),
+            starter.workspace.as_deref(),
+        );
+    }
+
+    /// Returns the library in a `folder` of the `course` in the form of a submission.
+    pub fn of_path_crate(course: &Course, folder: &str) -> Self {
+        let files = course
+            .below(folder)
+            .map(|(path, bytes)| (&path[folder.len() + 1..], bytes));
+        Self::of_library(files, course.text(student_manifest::FILE).as_deref())
+    }
+
+    /// Returns the starter of `exercise` in the form of a submission.
+    pub(crate) fn of_starter(exercise: &Exercise) -> Self {
+        let starter = &exercise.starter;
+        let files = starter
+            .files
+            .iter()
+            .map(|(path, bytes)| (path.as_str(), &bytes[..]));
+        Self::of_library(files, starter.workspace.as_deref())
+    }
+
+    /// Returns the `files` of a library of the course, by path in its crate, in the form of a
+    /// submission. `workspace` is the manifest from which the library may inherit.
+    fn of_library<'f>(
+        files: impl Iterator<Item = (&'f str, &'f [u8])>,
+        workspace: Option<&str>,
+    ) -> Self {
+        let is_needed =
+            |path: &str| !OUTSIDE_BUILD.contains(&path.split('/').next().unwrap_or(path));
+        let mut sources = Self::default();
+        sources.add(files.filter(|(path, _)| is_needed(path)), workspace);
+        sources
+    }
+
+    fn add<'f>(
+        &mut self,
+        files: impl Iterator<Item = (&'f str, &'f [u8])>,
+        workspace: Option<&str>,
+    ) {
+        for (path, bytes) in files {
             let text = || String::from_utf8_lossy(bytes).replace("\r\n", "\n");
             if path == student_manifest::FILE {
                 self.manifest = Some(text());
-                self.workspace.clone_from(&starter.workspace);
+                self.workspace = workspace
+                    .filter(|_| text().contains("workspace"))
+                    .map(str::to_owned);
             } else if path.ends_with(".rs") {
                 self.files.insert(path.to_owned(), text());
             } else {
-                self.assets.insert(path.to_owned(), bytes.clone());
+                self.assets.insert(path.to_owned(), bytes.to_vec());
             }
         }
     }

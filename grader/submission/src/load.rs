@@ -13,6 +13,7 @@ use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
 use moulinette_model::verdict::Finding;
 
+mod earlier;
 mod file;
 mod misplaced;
 mod other_files;
@@ -165,6 +166,7 @@ fn read_layout(
             }
         }
 
+        earlier::add(&mut outcome, layout, &best_folders[0], &course[id], limits)?;
         exercises.insert(id.clone(), outcome);
         folders.insert(id.clone(), best_folders[0].name.clone());
     }

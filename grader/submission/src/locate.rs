@@ -248,18 +248,18 @@ fn has_real_crate(folders: &[Folder], id: &ExerciseId) -> bool {
 /// an exercise's folder. A folder's label records which exercise the folder seems to hold, and how
 /// well it matches.
 ///
-/// A crate in a folder with the configured name is labelled with that exercise.
+/// Code in a folder with the configured name is labelled with that exercise.
 ///
 /// Other folders that were labelled with the same exercise only by a guess then lose their label.
 fn apply_folder_settings(folders: &mut [Folder], course: &Sought) {
     let mut found_by_setting = BTreeSet::new();
     for folder in folders.iter_mut() {
-        if folder.contents != Contents::Crate {
+        if !folder.has_code() {
             continue;
         }
 
         if let Some(id) = identify::by_folder(folder.named_path(), course) {
-            found_by_setting.insert(id);
+            found_by_setting.extend((folder.contents == Contents::Crate).then_some(id));
             folder.assign(id.clone(), Match::Exact);
         }
     }

@@ -37,6 +37,7 @@ pub struct Admitted {
     manifest: Box<StudentManifest>,
     targets: Box<Targets>,
     exercise: Box<Exercise>,
+    earlier: Vec<Admitted>,
 }
 
 impl Admitted {
@@ -69,6 +70,11 @@ impl Admitted {
         &self.exercise
     }
 
+    /// Returns the student's other crates that the exercise builds on.
+    pub fn earlier(&self) -> &[Self] {
+        &self.earlier
+    }
+
     /// Returns the notes collected before the build.
     pub fn findings(&self) -> &[Finding] {
         &self.sources.findings
@@ -76,7 +82,7 @@ impl Admitted {
 
     /// Returns whether any source file names a type of socket, or a crate that opens sockets.
     pub fn names_sockets(&self) -> bool {
-        let mut texts = self.sources.files.values();
+        let mut texts = self.sources.with_earlier().flat_map(|it| it.files.values());
         texts.any(|text| {
             has_any_word(text, rules::SOCKETS) || has_any_word(text, rules::NETWORK_CRATES)
         })
@@ -138,7 +144,21 @@ pub fn scan(mut sources: Sources, exercise: &Exercise) -> Admission {
         sources.findings.extend(finding);
     }
 
+    let mut earlier = Vec::new();
+    for other in &exercise.earlier {
+        let own = sources.earlier.get(&other.id).cloned().unwrap_or_else(|| {
+            let message = msg!("files-no-earlier-crate", name = other.id.as_str());
+            sources.findings.push(note(MISPLACED_ENTRY, "", message));
+            Sources::of_starter(other)
+        });
+        match scan(own, other) {
+            Admission::Admitted(admitted) => earlier.push(admitted),
+            refused @ Admission::Refused(_) => return refused,
+        }
+    }
+
     Admission::Admitted(Admitted {
+        earlier,
         sources: Box::new(sources),
         manifest: Box::new(manifest),
         targets: Box::new(targets),

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use moulinette_course::hash_file;
+use moulinette_model::ids::ExerciseId;
 use moulinette_model::message::Message;
 use moulinette_model::verdict::{Finding, FindingKind};
 
@@ -32,6 +33,9 @@ pub struct Sources {
     /// upload. Empty for a whole crate.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub uploaded_as: BTreeMap<String, String>,
+    /// The student's other crates that the exercise builds on.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub earlier: BTreeMap<ExerciseId, Sources>,
 }
 
 impl Sources {
@@ -70,7 +74,19 @@ impl Sources {
             hash_file(&mut hasher, "/uploaded", path.as_bytes());
         }
 
+        for (id, sources) in &self.earlier {
+            hash_file(
+                &mut hasher,
+                &format!("/earlier/{id}"),
+                sources.digest().as_bytes(),
+            );
+        }
         hasher.finalize()
+    }
+
+    /// Returns these sources, and those of the crates that they build on.
+    pub fn with_earlier(&self) -> impl Iterator<Item = &Self> {
+        std::iter::once(self).chain(self.earlier.values())
     }
 }
 

@@ -36,6 +36,7 @@ mod output;
 mod partial;
 mod problems;
 mod programs;
+mod projects;
 mod reasons;
 mod repetitions;
 mod restructuring;

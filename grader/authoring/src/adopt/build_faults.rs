@@ -82,6 +82,7 @@ fn log_of_crate_fault(error: &RunError) -> Option<String> {
             {
                 Some(log.clone())
             }
+            KitError::NeedsStudentsCode { .. } => Some(kit.to_string()),
             _ => None,
         },
         _ => None,
@@ -106,5 +107,8 @@ fn is_fault_of_crate(log: &str) -> bool {
     let is_git_fault = log.contains("/git/db/") && !log.contains("registry `");
     let is_crate_fault = CRATE_FAULTS.iter().any(|phrase| log.contains(phrase));
     let is_host_fault = HOST_FAULTS.iter().any(|phrase| log.contains(phrase));
-    (is_git_fault || is_crate_fault) && !is_host_fault
+
+    // The log quotes a failed build script, whose own errors may sound like the host's.
+    let is_script_fault = log.contains("custom build command") && log.contains("(exit status:");
+    is_script_fault || ((is_git_fault || is_crate_fault) && !is_host_fault)
 }

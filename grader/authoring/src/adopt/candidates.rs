@@ -11,7 +11,7 @@ use std::sync::Arc;
 use fs_err as fs;
 use walkdir::DirEntry;
 
-use super::crates::{Cargo, Crate, is_target_folder};
+use super::crates::{Cargo, Crate};
 use super::error::CrateError;
 use super::file_tree::{relative, walk};
 use super::partners::Role;
@@ -90,7 +90,7 @@ impl Candidates {
     ) -> Result<(), AdoptError> {
         for package in problem::find_packages(root)? {
             let mut crates = self.solutions.iter();
-            if crates.any(|outer| is_target_folder(&package, &outer.dir)) {
+            if crates.any(|outer| outer.has_as_data(&package)) {
                 continue;
             }
 
@@ -223,11 +223,7 @@ fn search(
         };
         let dir = fs::canonicalize(&path)?;
 
-        // A manifest inside the `src/`, `tests/`, `benches/` or `examples/` of another crate is
-        // test data. A virtual manifest declares only a workspace.
-        let is_test_data = crates
-            .iter()
-            .any(|outer| is_target_folder(&dir, &outer.dir));
+        let is_test_data = crates.iter().any(|outer| outer.has_as_data(&dir));
         if is_test_data || is_virtual(&manifest) {
             continue;
         }

@@ -9,10 +9,12 @@ use cargo_metadata::{Dependency, Metadata, MetadataCommand, Package, Target};
 use fs_err as fs;
 
 use super::error::{CrateError, HostError};
-use super::file_tree::{read_files, read_files_except, relative};
+use super::file_tree::{read_files_except, relative};
 use super::partners::{Names, Role};
 use super::problem::Problem;
 use super::{AdoptError, Files};
+use moulinette_compile::kit::Original;
+use moulinette_course::rust::{modules::parent, tokens::compact};
 
 /// A Cargo package as `cargo metadata` describes it, with its location.
 #[derive(Debug, Clone)]
@@ -24,6 +26,8 @@ pub(super) struct Crate {
     pub(super) folder: String,
     /// The root folder of the crate's workspace, which may be `dir`.
     pub(super) workspace: PathBuf,
+    /// The folders of the members of that workspace.
+    pub(super) members: BTreeSet<PathBuf>,
     pub(super) package: Package,
     /// The problem package from which this crate was made, if any.
     pub(super) problem: Option<Arc<Problem>>,
@@ -83,9 +87,8 @@ impl Crate {
 
     /// Reads the files of the crate. The files of other crates inside its folder are left out.
     pub(super) fn files(&self) -> Result<Files, AdoptError> {
-        let is_nested_crate = |folder: &Path| {
-            folder.join("Cargo.toml").exists() && !is_target_folder(folder, &self.dir)
-        };
+        let is_nested_crate =
+            |folder: &Path| folder.join("Cargo.toml").exists() && !self.has_as_data(folder);
         read_files_except(&self.dir, is_nested_crate)
     }
 
@@ -148,11 +151,63 @@ impl Crate {
         tests.map(|target| self.root(target)).collect()
     }
 
-    /// Returns whether both crates have the same files in `src/`.
+    /// Returns whether both crates have the same files in the folders of their libraries and
+    /// programs. The comments and the layout of code do not count.
     pub(crate) fn has_sources_of(&self, other: &Self) -> bool {
-        let own_sources = read_files(&self.dir.join("src")).ok();
-        let other_sources = read_files(&other.dir.join("src")).ok();
-        own_sources == other_sources
+        let mut targets = Vec::from_iter(&self.package.targets);
+        targets.retain(|it| {
+            !(it.is_test() || it.is_bench() || it.is_example() || it.is_custom_build())
+        });
+        let mut roots = other.roots();
+        roots.extend(targets.into_iter().map(|target| self.root(target)));
+
+        let [own_files, other_files] = [self, other].map(|source| {
+            let mut files = source.files().unwrap_or_default();
+            files.retain(|path, _| roots.iter().any(|root| path.starts_with(parent(root))));
+            files
+        });
+
+        let code = |bytes: &[u8]| compact(&String::from_utf8_lossy(bytes));
+        own_files.keys().eq(other_files.keys())
+            && own_files
+                .iter()
+                .zip(other_files.values())
+                .all(|((path, own), other)| {
+                    own == other || (path.ends_with(".rs") && code(own) == code(other))
+                })
+    }
+
+    /// Returns whether a manifest in `folder` is data of this crate, and declares no crate to adopt.
+    /// That is so if it lies among the files of a target, and cargo does not know it.
+    pub(super) fn has_as_data(&self, folder: &Path) -> bool {
+        let is_known = self.members.contains(folder) || self.path_dependencies().contains(folder);
+        let is_below = |root: String| {
+            root.split_once('/')
+                .is_some_and(|(top, _)| folder.starts_with(self.dir.join(top)))
+        };
+
+        // Unit tests keep their data in `tests/` too.
+        let mut roots = self.package.targets.iter().map(|target| self.root(target));
+        !is_known && (roots.any(is_below) || folder.starts_with(self.dir.join("tests")))
+    }
+
+    /// Describes the crate for a run of cargo. `searched` is the folder in which it was found.
+    pub(super) fn original(&self, searched: &Path) -> Original {
+        let outer = searched
+            .canonicalize()
+            .ok()
+            .filter(|it| self.workspace.starts_with(it));
+        let targets = &self.package.targets;
+        Original {
+            root: outer.unwrap_or_else(|| self.workspace.clone()),
+            workspace: self.workspace.clone(),
+            folder: self.dir.clone(),
+            targets: targets.iter().map(|it| it.name.clone()).collect(),
+            build_script: targets
+                .iter()
+                .find(|it| it.is_custom_build())
+                .map(|it| self.root(it)),
+        }
     }
 }
 
@@ -182,11 +237,18 @@ impl Cargo {
     /// Records all members of the workspace that the crate in `dir` belongs to.
     fn add_workspace_of(&mut self, dir: &Path) -> Result<(), AdoptError> {
         let metadata = read_metadata(dir)?;
+        let folders = metadata
+            .packages
+            .iter()
+            .map(|it| it.manifest_path.with_file_name(""));
+        let members = BTreeSet::from_iter(folders.map(PathBuf::from));
+
         for package in metadata.packages {
             let member = Crate {
                 dir: fs::canonicalize(package.manifest_path.with_file_name(""))?,
                 folder: String::new(),
                 workspace: metadata.workspace_root.clone().into(),
+                members: members.clone(),
                 package,
                 problem: None,
             };
@@ -215,12 +277,4 @@ fn read_metadata(dir: &Path) -> Result<Metadata, AdoptError> {
         }
         Err(error) => Err(HostError::Cargo(error).into()),
     }
-}
-
-/// Returns whether `path` is inside the `src/`, `tests/`, `benches/` or `examples/` folder of the
-/// crate in `dir`. A manifest in such a place is test data, and declares no crate to adopt.
-pub(super) fn is_target_folder(path: &Path, dir: &Path) -> bool {
-    ["src", "tests", "benches", "examples"]
-        .iter()
-        .any(|name| path.starts_with(dir.join(name)))
 }

@@ -128,7 +128,9 @@ pub enum CrateError {
     #[error("it has neither a Rust library nor a program")]
     NoTarget,
     /// The solution's root file is outside `src/`.
-    #[error("its root file `{entry}` is not below `src/`; move it there")]
+    #[error(
+        "its root file `{entry}` is not below `src/`, which is a limit of the grader; move it there"
+    )]
     EntryOutsideSources {
         /// The path of the root file in the crate.
         entry: String,
@@ -220,6 +222,11 @@ pub enum TestsError {
         /// The name of the exercise's starter.
         starter: String,
     },
+    /// `--skip` names an exercise that the crates do not give.
+    #[error(
+        "`--skip` names `{0}`, which is none of the exercises; copy the option from the summary"
+    )]
+    UnknownExercise(ExerciseId),
     /// The crate of tests has a build script.
     #[error(
         "its tests in `{tests}` have a build script; put the files that it generates into that crate"
@@ -332,6 +339,24 @@ pub enum TrialError {
     SolutionRejected {
         /// A heading, and a line for each finding or compiler error.
         problems: Vec<String>,
+    },
+    /// The grader fails tests that cargo does not fail.
+    #[error("the solution fails these tests only because of a limit of the grader:\n{}\nchange the tests, or adopt the exercise without them by adding: {}", causes.join("\n"), options.join(" "))]
+    GraderLimit {
+        /// A line for each test.
+        causes: Vec<String>,
+        /// The option that leaves out each test.
+        options: Vec<String>,
+    },
+    /// A build script writes code that a submission would lack.
+    #[error(
+        "{script} writes `{file}`, but the grader does not run it on submissions; write to `OUT_DIR`, or commit that file to the starter and the solution"
+    )]
+    GeneratedSource {
+        /// The words that name the script.
+        script: String,
+        /// The path of the file in the workspace.
+        file: String,
     },
     /// Every test would have to be skipped.
     #[error("the solution passes no test:\n{}", causes.join("\n"))]

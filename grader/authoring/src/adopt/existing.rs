@@ -13,6 +13,7 @@ use toml::Table;
 
 use super::crates::{Crate, Pair};
 use super::error::ExistingError;
+use super::failures::LEFT_OUT;
 use super::file_tree::read_files;
 use super::ids::Name;
 use super::new_exercise::NewExercise;
@@ -21,7 +22,7 @@ use crate::written;
 use moulinette_course::embedded::Blob;
 use moulinette_course::portable_manifest::PortableManifest;
 use moulinette_course::{Course, catalog, skeleton};
-use moulinette_model::ids::ExerciseId;
+use moulinette_model::ids::{CheckId, ExerciseId};
 
 mod checks;
 mod merge;
@@ -61,6 +62,8 @@ struct ExistingExercise {
     package: String,
     /// The folders in the course of the path crates that the exercise uses.
     path_crates: BTreeSet<String>,
+    /// The tests that `--skip` has named.
+    left_out: Vec<CheckId>,
 }
 
 impl Existing {
@@ -121,12 +124,19 @@ impl Existing {
     pub(super) fn admit(&mut self, mut exercise: NewExercise) -> Result<NewExercise, AdoptError> {
         let known = self.exercises.get(&exercise.name.id);
         let is_update = known.is_some_and(|known| known.folder == exercise.name.folder);
+        for test in known.iter().flat_map(|known| &known.left_out) {
+            exercise.failures.leave_out(test.clone());
+        }
 
         if !is_update {
             self.check_name(&exercise)?;
         } else if !self.record.settings.contains_key(&exercise.name.id) {
             self.infer_record(&mut exercise)?;
         }
+
+        // The instructor may have edited the tests in the course.
+        exercise.failures.has_original_tests &=
+            self.merge(&exercise)?.kept_crate_files().is_empty();
         Ok(exercise)
     }
 
@@ -332,12 +342,23 @@ impl ExistingExercise {
 
         let starter = PortableManifest::read(course, &format!("templates/{id}"));
         let reference = PortableManifest::read(course, &format!("reference/{id}"));
-        let mut path_crates = BTreeSet::new();
+        // A later exercise may bring a new version of these crates.
+        let mut path_crates =
+            BTreeSet::from([format!("templates/{id}"), format!("reference/{id}")]);
         for manifest in [&starter, &reference] {
             path_crates.extend(manifest.path_crates(course).into_keys());
         }
 
+        let skipped = settings
+            .get("tests")
+            .and_then(|it| it.get("skip")?.as_table());
+        let left_out = skipped
+            .into_iter()
+            .flatten()
+            .filter(|(_, reason)| reason.as_str() == Some(LEFT_OUT));
+
         Ok(Self {
+            left_out: left_out.filter_map(|(test, _)| test.parse().ok()).collect(),
             folder: folder.map(str::to_owned),
             package: starter.name().to_owned(),
             path_crates,

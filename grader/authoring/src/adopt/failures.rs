@@ -8,6 +8,9 @@
 //! 3. Search for the limits and permissions that each remaining test [needs](super::needs).
 //! 4. Skip the tests that no limit or permission helps.
 //!
+//! Cargo runs each test before it is skipped. If cargo passes the test, the skip lasts only for the
+//! trials: the exercise is then refused until the instructor names the test.
+//!
 //! A setting is kept only while a graded test needs it, so skipping a test may narrow the settings.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -19,14 +22,14 @@ use super::AdoptError;
 use super::built_solution::BuiltSolution;
 use super::error::{HostError, TrialError};
 use super::needs::{Search, SearchOutcome};
-use super::settings::{Needs, RAISED_CPU_MS, Settings};
-use moulinette_compile::kit::CargoVerdict;
+use super::settings::{Needs, Settings};
+use moulinette_compile::kit::{CargoVerdict, Original};
 
 use moulinette_course::catalog::Package;
 
 use moulinette_engine::run::{RunError, RunOptions};
 use moulinette_host::scheduler::Stage;
-use moulinette_model::ids::CheckId;
+use moulinette_model::ids::{CheckId, CheckKind, ExerciseId};
 use moulinette_model::run_results::{CheckRecord, RunResults};
 use moulinette_model::scope::Scope;
 use moulinette_model::verdict::Verdict;
@@ -38,6 +41,9 @@ const MAX_REPEATED_CPU_MS: f64 = 1000.0;
 
 /// The reason for skipping a test whose verdict varies.
 const FLAKY: &str = "the solution passes it only in some runs";
+
+/// The reason for skipping a test that `--skip` names.
+pub(super) const LEFT_OUT: &str = "the instructor has left it out";
 
 /// The tests that one solution has failed in its trials so far, and what is known about each
 /// failure.
@@ -53,8 +59,12 @@ pub(super) struct Failures {
     repeated: BTreeSet<CheckId>,
     /// For each graded test, the settings without which the solution fails that test.
     needs: BTreeMap<CheckId, Needs>,
-    /// The name of a path crate that the solution runs with in the starter's version, if any.
-    unsolved_helper: Option<String>,
+    /// The solution as the instructor wrote it.
+    pub(super) original: Original,
+    /// Whether the graded tests are those of `original`.
+    pub(super) has_original_tests: bool,
+    /// Cargo's view of a solution that the grader cannot build.
+    pub(super) build_remark: Option<String>,
 }
 
 /// The explanation of why a test is skipped.
@@ -65,16 +75,41 @@ pub(super) struct Skip {
     reason: String,
     /// The first line of the test's failure. Only the instructor sees it.
     detail: String,
+    /// Whether the grader is at fault, and not the solution or the test.
+    is_our_limit: bool,
 }
 
 impl Failures {
-    /// Creates an empty record. `unsolved_helper` names a path crate of which the solution gets the
-    /// starter's version in place of its own.
-    pub(super) fn new(unsolved_helper: Option<String>) -> Self {
+    pub(super) fn new(original: Original) -> Self {
         Self {
-            unsolved_helper,
+            original,
             ..Self::default()
         }
+    }
+
+    /// Skips a `test` that the instructor has named.
+    pub(super) fn leave_out(&mut self, test: CheckId) {
+        let skip = Skip {
+            reason: LEFT_OUT.to_owned(),
+            detail: "`--skip`".to_owned(),
+            is_our_limit: false,
+        };
+        self.skipped.insert(test, skip);
+    }
+
+    /// Fails if a test of the `exercise` was skipped only because of a limit of the grader.
+    pub(super) fn require_no_limits(&self, exercise: &ExerciseId) -> Result<(), TrialError> {
+        let mut causes = Vec::new();
+        let mut options = Vec::new();
+        for (id, skip) in self.skipped.iter().filter(|(_, skip)| skip.is_our_limit) {
+            causes.push(format!("`{id}`: {} ({})", skip.reason, skip.detail));
+            options.push(format!("--skip '{exercise}/{id}'"));
+        }
+
+        if causes.is_empty() {
+            return Ok(());
+        }
+        Err(TrialError::GraderLimit { causes, options })
     }
 
     /// Examines the test results of the `solution` in a trial. Returns `true` if the solution
@@ -101,6 +136,7 @@ impl Failures {
         // A flaky test is one whose verdict varies between runs. No setting can repair such a test,
         // so skip it. The exception is a test that is inconclusive for the first time: the host may
         // be the cause, so the test runs again in the next trial.
+        self.ask_cargo(solution, &Vec::from_iter(&flaky)).await?;
         for failure in &flaky {
             failed.retain(|check| check.id != failure.id);
             if !self.earns_another_round(&failure.id, failure.verdict) {
@@ -172,7 +208,10 @@ impl Failures {
                 }
                 // The test has now passed with the very settings with which it had failed, so its
                 // verdict varies.
-                SearchOutcome::Needs(needs) if needs.is_empty() => self.skip(failure, FLAKY),
+                SearchOutcome::Needs(needs) if needs.is_empty() => {
+                    self.ask_cargo(solution, &[failure]).await?;
+                    self.skip(failure, FLAKY);
+                }
                 SearchOutcome::Needs(_) if self.fails_under_cargo(&failure.id) => {
                     self.skip_failure(failure);
                 }
@@ -212,7 +251,7 @@ impl Failures {
     /// would then change nothing.
     fn require_skips_applied(&self, checks: &[CheckRecord]) -> Result<(), AdoptError> {
         for CheckRecord { id, .. } in checks {
-            if let Some(Skip { reason, detail }) = self.skipped.get(id) {
+            if let Some(Skip { reason, detail, .. }) = self.skipped.get(id) {
                 let error = TrialError::SkipRemoved {
                     test: id.clone(),
                     reason: reason.clone(),
@@ -234,10 +273,12 @@ impl Failures {
     ) -> Result<(), RunError> {
         let mut ids = Vec::new();
         for check in failed {
-            // Leave out a test that exceeded a limit on resources, or that timed out while
-            // computing. Outside the sandbox, such a test could use up the resources of the host.
-            let is_harmful = check.verdict == Verdict::Exhausted || has_spent_cpu(check);
-            if !is_harmful && !self.under_cargo.contains_key(&check.id) {
+            // Outside the sandbox, a test that exceeds every limit could use up the host's resources.
+            let is_harmful = check.verdict == Verdict::Exhausted;
+            if !is_harmful
+                && check.id.kind() == CheckKind::Spec
+                && !self.under_cargo.contains_key(&check.id)
+            {
                 ids.push(check.id.clone());
             }
         }
@@ -257,9 +298,16 @@ impl Failures {
         // Run cargo as a job of the scheduler.
         let env = Arc::clone(&solution.grader.env);
         let package = solution.package.clone();
+        let original = self.has_original_tests.then(|| self.original.clone());
         let job = move || {
-            env.kit
-                .cargo_verdicts(&env.course, &package, &env.toolchain, &ids, &avoided)
+            env.kit.cargo_verdicts(
+                &env.course,
+                &package,
+                &env.toolchain,
+                original.as_ref(),
+                &ids,
+                &avoided,
+            )
         };
         let queue = solution.grader.env.scheduler.queue();
         let verdicts = queue.run_now(Stage::Kit, job).await?;
@@ -279,19 +327,19 @@ impl Failures {
     /// Skips a test that no setting repairs. The reason says how the test fares under `cargo test`.
     fn skip_failure(&mut self, failure: &CheckRecord) {
         let under_cargo = self.under_cargo.get(&failure.id);
-
-        // With such a path crate, cargo has not run the solution as its author wrote it.
-        let reason = match &self.unsolved_helper {
-            Some(name) if under_cargo != Some(&CargoVerdict::Passed) => {
-                format!("it does not pass with the starter's version of the crate `{name}`")
-            }
-            _ => explain(failure, under_cargo),
-        };
-        self.skip(failure, &reason);
+        self.skip(failure, &explain(failure, under_cargo));
     }
 
     fn skip(&mut self, failure: &CheckRecord, reason: &str) {
+        let is_our_limit = match self.under_cargo.get(&failure.id) {
+            Some(verdict) => matches!(
+                verdict,
+                CargoVerdict::Passed | CargoVerdict::PassedWithOthers
+            ),
+            None => failure.id.kind() == CheckKind::Spec,
+        };
         let skip = Skip {
+            is_our_limit,
             reason: reason.to_owned(),
             detail: failure.detail.lines().next().unwrap_or_default().to_owned(),
         };
@@ -316,13 +364,8 @@ impl Failures {
     /// reports each error that keeps cargo from building a skipped test.
     pub(super) fn describe(&self) -> Vec<String> {
         let mut lines = Vec::new();
-        for (id, Skip { reason, detail }) in &self.skipped {
+        for (id, Skip { reason, detail, .. }) in &self.skipped {
             lines.push(format!("`{id}` is skipped: {reason} ({detail})"));
-        }
-
-        // With the starter's path crate, cargo has not built the solution as its author wrote it.
-        if self.unsolved_helper.is_some() {
-            return lines;
         }
 
         let mut errors = BTreeSet::new();
@@ -435,12 +478,6 @@ fn lacks_answer(package: &Package, failure: &CheckRecord) -> bool {
 /// that the sandbox forbids.
 fn was_forbidden(failure: &CheckRecord) -> bool {
     failure.detail.contains("Operation not permitted")
-}
-
-/// Returns whether a test has timed out, and has used more than half of `RAISED_CPU_MS`, the raised
-/// limit on CPU time.
-fn has_spent_cpu(check: &CheckRecord) -> bool {
-    check.verdict == Verdict::TimedOut && check.cpu_ms > RAISED_CPU_MS as f64 / 2.0
 }
 
 /// Returns the reason, for `[tests.skip]` in exercise.toml, why a test that no setting repairs is

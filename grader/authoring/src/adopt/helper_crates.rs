@@ -2,7 +2,8 @@
 //! path.
 //!
 //! Each helper is copied to one folder in `crates/`. Students get those sources, so where a helper
-//! exists both as a starter and as a solution, the starter is the one that is used.
+//! exists both as a starter and as a solution, the starter is the one that is used. A crate that
+//! the solution changes is no helper: each student brings their own.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -10,6 +11,7 @@ use std::path::{Path, PathBuf};
 use super::AdoptError;
 use super::crates::{Cargo, Crate};
 use super::error::CrateError;
+use moulinette_model::ids::ExerciseId;
 
 /// Gives each crate that exercises depend on by path one folder in `crates/`.
 pub(super) struct Helpers {
@@ -17,18 +19,12 @@ pub(super) struct Helpers {
     /// The folder name in `crates/` of each path crate so far, by the crate's original folder.
     names: BTreeMap<PathBuf, String>,
     /// The starter to use in place of a solution, by the solution's folder.
-    substitutes: BTreeMap<PathBuf, Substitute>,
+    substitutes: BTreeMap<PathBuf, PathBuf>,
+    /// The ID of each exercise, by the folder of its starter.
+    pub(super) exercises: BTreeMap<PathBuf, ExerciseId>,
     /// The folders of the solutions that students must not get, and that have no starter to use in
     /// their place.
     withheld: BTreeSet<PathBuf>,
-}
-
-/// A starter that replaces its solution as the dependency of another crate, so that students do not
-/// get the solution.
-struct Substitute {
-    dir: PathBuf,
-    /// Whether the starter already has the solution's sources.
-    is_solved: bool,
 }
 
 impl Helpers {
@@ -37,18 +33,15 @@ impl Helpers {
             cargo,
             names: BTreeMap::new(),
             substitutes: BTreeMap::new(),
+            exercises: BTreeMap::new(),
             withheld: BTreeSet::new(),
         }
     }
 
     /// Makes every crate that depends on the folder `solution` use the folder `starter` instead.
-    /// `is_solved` tells whether both folders have the same sources.
-    pub(crate) fn substitute(&mut self, solution: &Path, starter: &Path, is_solved: bool) {
-        let substitute = Substitute {
-            dir: starter.to_owned(),
-            is_solved,
-        };
-        self.substitutes.insert(solution.to_owned(), substitute);
+    pub(crate) fn substitute(&mut self, solution: &Path, starter: &Path) {
+        self.substitutes
+            .insert(solution.to_owned(), starter.to_owned());
     }
 
     /// Forbids copying the crate in the folder `solution` into the course as a path crate, since
@@ -64,12 +57,10 @@ impl Helpers {
             .is_ok_and(|dir| self.withheld.contains(&dir))
     }
 
-    /// Returns whether `dir` holds a solution that is replaced by its starter, and the starter's
-    /// sources differ from the solution's.
-    pub(crate) fn is_unsolved(&self, dir: &Path) -> bool {
-        self.substitutes
-            .get(dir)
-            .is_some_and(|starter| !starter.is_solved)
+    /// Returns the exercise whose starter or solution is in the folder `dir`.
+    pub(super) fn exercise_at(&self, dir: &Path) -> Option<&ExerciseId> {
+        self.exercises
+            .get(self.substitutes.get(dir).map_or(dir, PathBuf::as_path))
     }
 
     /// Returns the crate to copy into the course for a path dependency on the folder `dir`, and
@@ -78,10 +69,7 @@ impl Helpers {
     ///
     /// Fails if `dir` holds a solution that has no starter.
     pub(super) fn resolve(&mut self, dir: &Path) -> Result<(Crate, String), AdoptError> {
-        let used_dir = match self.substitutes.get(dir) {
-            Some(starter) => &starter.dir,
-            None => dir,
-        };
+        let used_dir = self.substitutes.get(dir).map_or(dir, PathBuf::as_path);
         let helper = self.cargo.describe(used_dir)?;
         if self.withheld.contains(dir) {
             let package = helper.package.name.to_string();

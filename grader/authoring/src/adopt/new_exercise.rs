@@ -5,7 +5,7 @@
 //! course.
 
 use std::collections::BTreeSet;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::sync::Arc;
 
 use toml::Value;
@@ -25,7 +25,9 @@ use super::{
     AdoptError, Files, Inputs, cargo_config, cases, empty_starter, lint_settings, rename,
     standalone_manifest, work_in_tests,
 };
+use moulinette_compile::kit::Original;
 use moulinette_course::skeleton;
+use moulinette_model::ids::ExerciseId;
 
 mod copier;
 mod description;
@@ -55,6 +57,10 @@ pub(super) struct NewExercise {
     pub(super) copies: Files,
     /// The names of the exercise's path crates in the course's `crates/` folder.
     pub(super) helpers: BTreeSet<String>,
+    /// The other exercises whose crates this exercise builds on.
+    pub(super) earlier: BTreeSet<ExerciseId>,
+    /// The starter as the instructor wrote it.
+    pub(super) starter: Original,
     /// The files that were taken out of the template's `tests/`. A trial may put some back.
     pub(super) starter_tests: StarterTests,
     /// The facts about the crates that the summary may have to warn about.
@@ -102,7 +108,7 @@ impl NewExercise {
         remove_private_dependencies(&mut template, pair, helpers);
         let withheld_dependencies = remove_private_dependencies(&mut reference, pair, helpers);
         standalone_manifest::add_dev_dependencies(&mut template.manifest, &reference.manifest);
-        let replaced_helpers = use_path_crates_of_starter(&mut reference, &template);
+        let replaced_helpers = use_path_crates_of_starter(&mut reference, &template, helpers);
         reference.add_lockfile_of(&pair.solution)?;
         if let Some(tests_crate) = tests.separate_crate {
             reference.add_lockfile_of(tests_crate)?;
@@ -149,7 +155,7 @@ impl NewExercise {
         //    the template and the reference depend on.
         let id = &name.id;
         let lint_files = lint_settings::read(pair, &template.files)?;
-        let mut copier = Copier::new(helpers, replaced_helpers);
+        let mut copier = Copier::new(helpers);
         copier.add_files(&moulinette_course::cases::folder(id), cases.files);
         copier.add_files(&format!("exercises/{id}"), lint_files);
         copier.add_crate(&format!("templates/{id}"), template)?;
@@ -166,11 +172,16 @@ impl NewExercise {
             drops_doctests: tests.drops_doctests,
             config_warnings: cargo.warnings,
             other_target: cargo.other_target,
-            unsolved_helpers: copier.unsolved_helpers,
+            unsolved_helpers: replaced_helpers,
             withheld_dependencies,
         };
-        let first_unsolved = notes.unsolved_helpers.first();
-        let failures = Failures::new(first_unsolved.map(|helper| helper.name.clone()));
+        copier.earlier.remove(id);
+
+        let mut failures = Failures::new(pair.solution.original(inputs.solutions));
+        failures.has_original_tests = inputs.tests.is_none() && pair.tests.is_none();
+        for (_, test) in inputs.skip.iter().filter(|(exercise, _)| exercise == id) {
+            failures.leave_out(test.clone());
+        }
         Ok(Self {
             name,
             label: pair.starter.label().to_owned(),
@@ -178,6 +189,10 @@ impl NewExercise {
             failures,
             names_in_tests: BTreeSet::new(),
             copies: copier.files,
+            starter: pair
+                .starter
+                .original(inputs.starters.unwrap_or(inputs.solutions)),
+            earlier: copier.earlier,
             helpers: copier.helper_names,
             starter_tests,
             notes,
@@ -252,7 +267,14 @@ impl NewExercise {
     /// Returns the summary's text about an exercise whose trial has failed with `error`: the first
     /// lines of the error, and the likely causes.
     pub(super) fn explain(&self, error: &AdoptError) -> String {
-        let mut reason = shorten(&error.to_string());
+        let mut reason = match error {
+            // The instructor needs the name of every test.
+            AdoptError::Trial(TrialError::GraderLimit { .. }) => error.to_string(),
+            _ => shorten(&error.to_string()),
+        };
+        if let Some(remark) = &self.failures.build_remark {
+            reason = format!("{remark}\n{reason}");
+        }
 
         if let AdoptError::Trial(TrialError::NotBuilt { .. }) = error
             && let Some(path) = self.find_test_file_in(&reason)
@@ -305,12 +327,13 @@ fn remove_private_dependencies(
 }
 
 /// Makes `reference` depend on the starter's copy of each path crate that both crates have, since
-/// students get that copy. Returns the folders of the starter's copies whose sources differ from
-/// the solution's.
+/// students get that copy. Returns the names of the copies that are no exercises, although their
+/// sources differ from the solution's.
 fn use_path_crates_of_starter(
     reference: &mut CrateCopy<'_>,
     template: &CrateCopy<'_>,
-) -> BTreeSet<PathBuf> {
+    helpers: &Helpers,
+) -> Vec<String> {
     let before = reference.manifest.clone();
     let locate = |path: &str| {
         let is_starter = Path::new(path).canonicalize().ok()? == template.source.dir;
@@ -322,13 +345,17 @@ fn use_path_crates_of_starter(
 
     let sources = |folder: &str| read_files(&Path::new(folder).join("src")).ok();
     let after = reference.manifest.dependencies();
-    let mut differing = BTreeSet::new();
+    let mut differing = Vec::new();
     for (old, new) in before.dependencies().iter().zip(after) {
+        let name = new.name;
         if let (Some(old), Some(new)) = (old.path(), new.path())
             && old != new
             && sources(old) != sources(new)
+            && Path::new(new)
+                .canonicalize()
+                .is_ok_and(|it| helpers.exercise_at(&it).is_none())
         {
-            differing.extend(Path::new(new).canonicalize());
+            differing.push(name.to_owned());
         }
     }
     differing

@@ -291,10 +291,9 @@ fn protect_solution(pair: &Pair, is_exercise: bool, helpers: &mut Helpers) {
         return;
     }
 
-    let is_solved = pair.starter.has_sources_of(&pair.solution);
-    helpers.substitute(&pair.solution.dir, &pair.starter.dir, is_solved);
+    helpers.substitute(&pair.solution.dir, &pair.starter.dir);
     if let Some(tests) = &pair.tests {
-        helpers.substitute(&tests.dir, &pair.starter.dir, is_solved);
+        helpers.substitute(&tests.dir, &pair.starter.dir);
     }
 }
 

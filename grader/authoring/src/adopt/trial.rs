@@ -9,7 +9,7 @@ use super::built_solution::BuiltSolution;
 use super::counts::Counts;
 use super::error::{FullMarksCause, HostError, TrialError};
 use super::new_exercise::NewExercise;
-use super::{AdoptError, build_faults};
+use super::{AdoptError, build_faults, oracle};
 use crate::unknown_items;
 use crate::verify::lazy;
 use moulinette_compile::reference;
@@ -20,6 +20,7 @@ use moulinette_engine::grade::{self, Build, BuildMode, BuildStage, Grader, listi
 use moulinette_model::ids::CheckId;
 use moulinette_model::run_results::{CheckRecord, RunResults};
 use moulinette_model::scope::Scope;
+use moulinette_submission::sources::Sources;
 
 /// The result of a trial that gave no reason to leave the exercise out.
 pub(super) enum TrialOutcome {
@@ -53,6 +54,19 @@ pub(super) async fn run(
     if error.is_input_fault() && exercise.settings != tried_settings {
         return Ok(TrialOutcome::Repeat);
     }
+
+    if let AdoptError::Trial(TrialError::NotBuilt { .. } | TrialError::SolutionRejected { .. }) =
+        error
+    {
+        let failures = &mut exercise.failures;
+        let build = oracle::build(grader, &exercise.name.id, &failures.original).await?;
+        oracle::require_no_generated_sources(&build, &failures.original)?;
+        failures.build_remark = Some(oracle::explain(
+            &build,
+            &failures.original,
+            failures.has_original_tests,
+        ));
+    }
     Err(error)
 }
 
@@ -78,6 +92,8 @@ async fn grade_solution_and_starter(
         return Ok(TrialOutcome::Repeat);
     };
 
+    exercise.failures.require_no_limits(&id)?;
+
     // 3. Adoption took the graded test files out of the starter's `tests/`. Put back the files that
     //    no graded test uses, and try the changed starter in another trial. `exercise.copies` has
     //    the files that adoption copies into the course, including the starter's.
@@ -87,12 +103,30 @@ async fn grade_solution_and_starter(
     }
 
     // 4. Grade the starter, which must leave students something to do.
-    let starter_passes = grade_starter(grader, &course, package, exercise).await?;
+    let mut starter = reference::starter(&course, package);
+    let starter_passes = grade_starter(grader, starter.clone(), package, exercise).await?;
+    if starter_passes.is_none() && exercise.starter.build_script.is_some() {
+        let build = oracle::build(grader, &id, &exercise.starter).await?;
+        oracle::require_no_generated_sources(&build, &exercise.starter)?;
+    }
+
     let mut counts = Counts::of(&course, package, starter_passes.as_ref());
     if counts.starter_passes == Some(solution_checks.len()) {
         let cause = cause_of_full_marks(&counts, exercise);
         let skipped = exercise.failures.describe();
         return Err(TrialError::StarterPassesAll { cause, skipped }.into());
+    }
+
+    if !starter.earlier.is_empty() {
+        starter.earlier = reference::earlier(&course, &package.exercise, "reference");
+        let names = Vec::from_iter(starter.earlier.keys().map(ToString::to_string)).join("`, `");
+        let passes = grade_starter(grader, starter, package, exercise)
+            .await?
+            .unwrap_or_default();
+        counts.file_decisions.push(format!(
+            "it builds on each student's own `{names}`; once that is solved, the starter passes {}",
+            passes.len()
+        ));
     }
 
     // 5. Find the tests that need an item which students cannot know of. The starter's own test
@@ -189,6 +223,7 @@ async fn grade_solution(
         // The caller repeats a failed trial if the settings have changed. Restore the settings, so
         // that this failure is final.
         exercise.settings = tried_settings;
+        exercise.failures.require_no_limits(&exercise.name.id)?;
         let causes = describe_why_no_test_passes(package, exercise);
         return Err(TrialError::NoTestPasses { causes }.into());
     }
@@ -237,11 +272,10 @@ fn describe_why_no_test_passes(package: &Package, exercise: &NewExercise) -> Vec
 /// that the policy objects to. Fails if the policy has refused the starter.
 async fn grade_starter(
     grader: &Grader,
-    course: &Course,
+    sources: Sources,
     package: &Package,
     exercise: &mut NewExercise,
 ) -> Result<Option<BTreeSet<CheckId>>, AdoptError> {
-    let sources = reference::starter(course, package);
     let results = grader.check(package, sources, &Scope::All).await?;
     exercise.settings.allow_findings(&results);
 

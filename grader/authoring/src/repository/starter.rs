@@ -81,7 +81,10 @@ pub(super) fn files(
     // `export` returns the files of the path crates, and a Cargo.toml that points to their folders
     // in the repository. That manifest replaces the Cargo.toml that was translated above, so it
     // must be translated too.
-    files.extend(manifest.export(course, &|folder| workspace::locate(id, folder))?);
+    files.extend(manifest.export(course, &workspace::locate)?);
+    for earlier in &package.exercise.earlier {
+        files.retain(|path, _| !Path::new(path).starts_with(earlier.id.as_str()));
+    }
     if let Some(bytes) = files.get_mut(&format!("{id}/Cargo.toml")) {
         *bytes = translate(&translation, "Cargo.toml", bytes);
     }

@@ -12,14 +12,13 @@ use moulinette_model::ids::ExerciseId;
 /// exercise.
 pub(super) const SUPPORT: &str = ".moulinette";
 
-/// Returns the place in a repository of a `folder` of the course that the starter of `id` uses.
+/// Returns the place in a repository of a `folder` of the course that a starter uses.
 ///
-/// For `ex00`, `templates/ex00/macros` is at `ex00/macros`, and `crates/util` is at
-/// `.moulinette/crates/util`.
-pub(crate) fn locate(id: &ExerciseId, folder: &str) -> String {
-    match folder.strip_prefix(&format!("templates/{id}")) {
-        Some(rest) if rest.is_empty() || rest.starts_with('/') => format!("{id}{rest}"),
-        _ => format!("{SUPPORT}/{folder}"),
+/// `templates/ex00/macros` is at `ex00/macros`, and `crates/util` is at `.moulinette/crates/util`.
+pub(crate) fn locate(folder: &str) -> String {
+    match folder.strip_prefix("templates/") {
+        Some(own) => own.to_owned(),
+        None => format!("{SUPPORT}/{folder}"),
     }
 }
 
@@ -102,7 +101,7 @@ fn names_with_folders(
         names.push((name, id.to_string()));
     }
     for (folder, path_crate) in starter.path_crates(course) {
-        names.push((path_crate.name().to_owned(), locate(id, &folder)));
+        names.push((path_crate.name().to_owned(), locate(&folder)));
     }
     names
 }

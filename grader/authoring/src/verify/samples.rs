@@ -200,7 +200,7 @@ impl Sample {
 
         Ok(VerifyCase {
             location: self.folder(),
-            sources: to_sources(files, &package.suite.test_work),
+            sources: to_submission(files, course, package),
             scope: choose_scope(&expected, &wanted),
             compiles: results::expects_build(&wanted),
             judge: Box::new(move |results| {
@@ -233,6 +233,14 @@ pub fn cases<'p>(
         Ok(cases)
     } else {
         Err(problems)
+    }
+}
+
+/// Returns the `files` of a sample as a submission whose earlier exercises are solved.
+fn to_submission(files: samples::Files, course: &Course, package: &Package) -> Sources {
+    Sources {
+        earlier: moulinette_compile::reference::earlier(course, &package.exercise, "reference"),
+        ..to_sources(files, &package.suite.test_work)
     }
 }
 
@@ -341,7 +349,7 @@ pub fn selected_cases<'p>(
         if !selected.is_empty() {
             cases.push(VerifyCase {
                 location: sample.folder(),
-                sources: to_sources(files, &package.suite.test_work),
+                sources: to_submission(files, course, package),
                 scope: Scope::Only(selected),
                 compiles: true,
                 judge: Box::new(move |results| results::differences(results, &wanted, MISMATCH)),

@@ -11,7 +11,7 @@ use std::time::Duration;
 use fs_err as fs;
 use tempfile::TempDir;
 
-use super::{Kit, KitError, PROFILE, cargo, workspace};
+use super::{Kit, KitError, Original, PROFILE, cargo, workspace};
 use moulinette_course::Course;
 use moulinette_course::catalog::Package;
 use moulinette_course::listing::{Listed, TargetKind};
@@ -28,6 +28,8 @@ pub struct CargoTest<'a> {
     /// Cargo's target directory.
     target: PathBuf,
     profile: &'static str,
+    /// Whether the folder has the instructor's own tree, whose flags and profiles then apply.
+    is_original: bool,
     package: &'a Package,
     toolchain: &'a Toolchain,
     _locks: [File; 2],
@@ -60,6 +62,7 @@ impl Kit {
             folder: tempfile::tempdir_in(&self.directory)?,
             target: target.directory,
             profile: if has_judge { "test" } else { PROFILE },
+            is_original: false,
             package,
             toolchain,
             _locks: locks,
@@ -71,6 +74,13 @@ impl CargoTest<'_> {
     /// Returns the folder, which the caller fills.
     pub fn root(&self) -> &Path {
         self.folder.path()
+    }
+
+    /// Fills the folder with a copy of the tree of `original`, and returns the place of that crate.
+    pub(super) fn copy_original(&mut self, original: &Original) -> Result<CratePlace, KitError> {
+        self.is_original = true;
+        self.profile = "test";
+        Ok(original.copy_to(self.root())?)
     }
 
     /// Runs `cargo build` on the crate at `place`, if the crate has programs. The programs then
@@ -131,8 +141,9 @@ impl CargoTest<'_> {
 
     /// Returns the flags with which the reference behaves as under `--release`. Unlike that flag,
     /// they leave the compiled dependencies usable.
-    pub(super) fn release_flags(&self) -> Vec<String> {
-        let name = &self.package.suite.package;
+    pub(super) fn release_flags(&self, place: &CratePlace) -> Vec<String> {
+        let manifest = Manifest::read(&place.folder).unwrap_or_default();
+        let name = manifest.package_name().unwrap_or_default();
         let table = format!("profile.{}.package.{name:?}", self.profile);
         Vec::from(DEBUG_CHECKS.map(|flag| format!("--config={table}.{flag}=false")))
     }
@@ -154,6 +165,11 @@ impl CargoTest<'_> {
 
         command.env("RUSTDOC", rustdoc);
         command.env("CARGO_ENCODED_RUSTDOCFLAGS", flags.join("\x1f"));
+        if self.is_original {
+            command.current_dir(&place.folder);
+            command.env_remove("CARGO_ENCODED_RUSTFLAGS");
+            command.env_remove("CARGO_ENCODED_RUSTDOCFLAGS");
+        }
         command
     }
 
@@ -167,6 +183,9 @@ impl CargoTest<'_> {
         let mut settings = Vec::new();
         for (key, value) in shared {
             settings.push(format!("{key}={value}"));
+        }
+        if self.is_original {
+            return settings;
         }
 
         // Optimising the exercise's own crate would not pay off.

@@ -5,12 +5,12 @@ use std::os::unix::fs::symlink;
 use std::process::Output;
 use std::time::{Duration, Instant};
 
-use super::cargo_test::{CargoTest, CratePlace, select_program};
-use super::{Kit, KitError, workspace};
+use super::cargo_test::{CargoTest, CratePlace, first_error, select_program};
+use super::{Kit, KitError, Original, original, workspace};
 use moulinette_course::Course;
 use moulinette_course::catalog::Package;
 use moulinette_course::extracted::Example;
-use moulinette_course::listing::Listed;
+use moulinette_course::listing::{Listed, TargetKind};
 use moulinette_course::suite::{Suite, Test};
 use moulinette_host::toolchain::Toolchain;
 use moulinette_model::ids::CheckId;
@@ -39,6 +39,15 @@ impl CargoVerdict {
     const TIMEOUT: Duration = Duration::from_secs(120);
 }
 
+/// The outcome of building an instructor's own crate and its tests with cargo.
+#[derive(Debug)]
+pub struct CargoBuild {
+    /// Cargo's first error, or `None` if the build succeeds.
+    pub error: Option<String>,
+    /// The Rust files that build scripts have added to the workspace, by path in the workspace.
+    pub generated: Vec<String>,
+}
+
 /// A copy of a reference in which cargo can run.
 struct Reference<'a> {
     cargo: CargoTest<'a>,
@@ -59,7 +68,7 @@ impl Reference<'_> {
 
     /// Returns the tests among `names`, of the program `listed`, that pass as under `--release`.
     fn pass_in_release(&self, listed: &Listed, names: &[&str]) -> Result<Vec<String>, KitError> {
-        let mut flags = self.cargo.release_flags();
+        let mut flags = self.cargo.release_flags(&self.place);
         flags.push(select_program(listed.kind, &listed.target));
         let arguments = [&["--test-threads=1", "--include-ignored", "--exact"], names].concat();
 
@@ -70,8 +79,29 @@ impl Reference<'_> {
 }
 
 impl Kit {
+    /// Builds a copy of `original`, a crate of the exercise `package`, outside the sandbox.
+    pub fn build_original(
+        &self,
+        course: &Course,
+        package: &Package,
+        toolchain: &Toolchain,
+        original: &Original,
+    ) -> Result<CargoBuild, KitError> {
+        let mut cargo = self.cargo_test(course, package, toolchain)?;
+        let place = cargo.copy_original(original)?;
+        let before = original::list_code(&place.workspace);
+
+        let flags = ["--no-run", "--tests"].map(str::to_owned);
+        let output = cargo.run(&place, &flags, &[], CargoVerdict::TIMEOUT)?;
+        Ok(CargoBuild {
+            error: (!output.status.success()).then(|| first_error(&output)),
+            generated: Vec::from_iter(&original::list_code(&place.workspace) - &before),
+        })
+    }
+
     /// Runs the tests `ids` of an exercise's reference with cargo, outside the sandbox, and returns
     /// their verdicts. `cargo build` runs first. An ID that is not a cargo test gets no verdict.
+    /// Cargo gets the `original` if that has the tests, and otherwise the course's copy.
     ///
     /// A test that fails alone is run again with the other tests of its test program, to learn
     /// whether it depends on them. That second run leaves out the `avoided` tests and the tests
@@ -81,20 +111,35 @@ impl Kit {
         course: &Course,
         package: &Package,
         toolchain: &Toolchain,
+        original: Option<&Original>,
         ids: &[CheckId],
         avoided: &[CheckId],
     ) -> Result<BTreeMap<CheckId, CargoVerdict>, KitError> {
         let suite = &package.suite;
-        let cargo = self.cargo_test(course, package, toolchain)?;
-        let place = CratePlace {
-            folder: workspace::write_reference(cargo.root(), course, package)?,
-            workspace: cargo.root().to_owned(),
+        let has_targets = |original: &&Original| {
+            let mut programs = ids.iter().filter_map(|id| suite.test(id)?.program);
+            programs.all(|index| {
+                let Listed { kind, target, .. } = &suite.listing.programs[index];
+                matches!(kind, TargetKind::Lib | TargetKind::Doc)
+                    || original.targets.contains(target)
+            })
+        };
+
+        let mut cargo = self.cargo_test(course, package, toolchain)?;
+        let place = match original.filter(has_targets) {
+            Some(original) => cargo.copy_original(original)?,
+            None => CratePlace {
+                folder: workspace::write_reference(cargo.root(), course, package)?,
+                workspace: cargo.root().to_owned(),
+            },
         };
 
         // The author's `target` may have been in the crate, or in any folder above it.
         let ancestors = place.folder.ancestors();
         for folder in ancestors.take_while(|folder| *folder != place.workspace) {
-            symlink(place.workspace.join("target"), folder.join("target"))?;
+            if folder.starts_with(&place.workspace) && !folder.join("target").exists() {
+                symlink(place.workspace.join("target"), folder.join("target"))?;
+            }
         }
         cargo.build_programs(&place)?;
 

@@ -7,14 +7,19 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::path::{Path, PathBuf};
 
-use cargo_metadata::{Metadata, NodeDep, PackageId};
+use cargo_metadata::{DependencyKind, Metadata, NodeDep, PackageId};
 use fs_err as fs;
 
 use super::cargo_build::{Artifacts, Build, Output, Product};
-use super::package_graph::{dependencies, with_dependencies};
-use super::{ExerciseKit, Judged, KitError, Library, file_error, judge_build};
+use super::package_graph::{
+    dependencies, dependencies_of_kind, with_dependencies, with_dependents,
+};
+use super::{ExerciseKit, Judged, KitError, Library, Rebuilt, file_error, judge_build};
 use crate::artifact;
+use moulinette_course::portable_manifest::starter_id;
 use moulinette_host::cache;
+use moulinette_model::ids::ExerciseId;
+use moulinette_submission::sources::Sources;
 
 /// Links or copies the files that cargo produced to the folders that `build` names, and returns the
 /// description of the exercise's kit. The caller adds the harness, which cargo does not build.
@@ -56,7 +61,13 @@ pub(super) fn exercise_kit(build: &Build<'_>, output: &Output) -> Result<Exercis
         .chain(dev)
         .chain(general)
         .map(|dependency| &dependency.pkg);
-    let readable = with_dependencies(&output.metadata, direct.chain(protocol).collect());
+    let mut readable = with_dependencies(&output.metadata, direct.chain(protocol).collect());
+
+    // Cargo has built these crates with the solutions of earlier exercises, so they stay behind.
+    let rebuilt = with_dependents(&output.metadata, &readable, |id| {
+        collector.earlier_id(id).is_some()
+    });
+    readable.retain(|id| !rebuilt.contains(id));
     let mut files = collector.link_libraries(&readable)?;
 
     let mut kit = ExerciseKit {
@@ -65,6 +76,17 @@ pub(super) fn exercise_kit(build: &Build<'_>, output: &Output) -> Result<Exercis
         judge_build: build.judge_build,
         ..ExerciseKit::default()
     };
+
+    for id in &rebuilt {
+        collector.require_rebuildable(id, &rebuilt)?;
+    }
+    for id in rebuilt
+        .into_iter()
+        .filter(|id| output.artifacts.libraries.contains_key(*id))
+    {
+        kit.rebuilt
+            .push(collector.describe_rebuilt(id, &mut files)?);
+    }
 
     if let Some(protocol) = protocol {
         let mut judged = collector.judged(protocol)?;
@@ -113,6 +135,87 @@ impl<'a> Collector<'a> {
             Some(package) => Ok(&package.id),
             None => Err(self.not_built(name)),
         }
+    }
+
+    /// Returns the folder in the course of the Cargo package `id`, if it is a path crate.
+    fn folder(&self, id: &PackageId) -> Option<&'a str> {
+        let folder = self.metadata[id].manifest_path.parent()?;
+        let folder = folder.strip_prefix(&self.metadata.workspace_root).ok()?;
+        self.build
+            .course
+            .path_crates()
+            .find(|it| *it == folder.as_str())
+    }
+
+    /// Returns the ID of the student's earlier crate that the Cargo package `id` stands for.
+    fn earlier_id(&self, id: &PackageId) -> Option<ExerciseId> {
+        starter_id(self.folder(id)?).filter(|it| it != self.build.exercise)
+    }
+
+    /// Fails unless the Cargo package `id`, one of the `rebuilt` packages, can be compiled with each
+    /// submission without running a student's code.
+    fn require_rebuildable(&self, id: &PackageId, rebuilt: &[&PackageId]) -> Result<(), KitError> {
+        let package = &self.metadata[id];
+        let is_macro = package.targets.iter().any(|it| it.is_proc_macro());
+        let of_script = dependencies_of_kind(self.metadata, id, DependencyKind::Build);
+        if is_macro
+            || self.folder(id).is_none()
+            || of_script.iter().any(|it| rebuilt.contains(&&it.pkg))
+        {
+            return Err(KitError::NeedsStudentsCode {
+                package: package.name.to_string(),
+            });
+        }
+        Ok(())
+    }
+
+    /// Describes the build of the Cargo package `id`, whose dependencies are known already. Adds the
+    /// copies of its generated code to `files`.
+    fn describe_rebuilt(
+        &mut self,
+        id: &PackageId,
+        files: &mut Vec<PathBuf>,
+    ) -> Result<Rebuilt, KitError> {
+        let course = self.build.course;
+        let folder = self.folder(id).unwrap_or_default();
+        let manifest = course.manifest_in(folder);
+        let crate_name = manifest.library_name().unwrap_or_default();
+        self.linked
+            .insert(id.clone(), format!("lib{crate_name}.rlib").into());
+
+        // Cargo's graph also has the optional dependencies that it did not build.
+        let mut dependencies = dependencies_of_kind(self.metadata, id, DependencyKind::Normal);
+        dependencies.retain(|it| self.linked.contains_key(&it.pkg));
+
+        let earlier = self.earlier_id(id);
+        let read_given = || {
+            (
+                manifest.library_path().to_owned(),
+                Sources::of_path_crate(course, folder),
+            )
+        };
+        let features = self.artifacts.features[id].iter();
+        let mut rebuilt = Rebuilt {
+            given: earlier.is_none().then(read_given),
+            name: earlier.map_or(folder.to_owned(), |id| id.to_string()),
+            library: self.library(&crate_name, id)?,
+            dependencies: self.libraries(&dependencies)?,
+            cfgs: features.map(|name| format!("feature={name:?}")).collect(),
+            script_env: Vec::new(),
+            generated: None,
+        };
+
+        if let Some(script) = self.artifacts.scripts.get(id) {
+            let destination = self
+                .build
+                .libraries
+                .join(format!("{}-{crate_name}", self.build.exercise));
+            files.extend(copy_tree(script.out_dir.as_ref(), &destination)?);
+            rebuilt.generated = Some(destination);
+            rebuilt.cfgs.extend(script.cfgs.clone());
+            rebuilt.script_env.clone_from(&script.env);
+        }
+        Ok(rebuilt)
     }
 
     /// Hard-links or copies the compiled libraries of the Cargo `packages` into the folder that a
@@ -217,6 +320,7 @@ impl<'a> Collector<'a> {
             name: name.to_owned(),
             package: package.name.replace('-', "_"),
             has_own_source: !source.is_some_and(|source| source.is_crates_io()),
+            is_rebuilt: path.is_relative(),
             path: path.clone(),
             version: package.version.clone(),
             disabled_features: disabled.cloned().collect(),

@@ -78,6 +78,14 @@ pub enum KitError {
         .0.series, .0.package
     )]
     OtherVersion(GeneralCrate),
+    /// Code that is compiled in advance needs a crate that students write.
+    #[error(
+        "`{package}` needs the student's code inside a procedural macro, a build script, a protocol or a patched crate, which cannot be graded; move the code that it needs to a crate that students do not edit"
+    )]
+    NeedsStudentsCode {
+        /// The name of the Cargo package.
+        package: String,
+    },
     /// Cargo succeeded but did not report an expected artifact.
     #[error(
         "cargo built the kit of {exercise} but named no library for `{library}`; run `{clean}` and try again",

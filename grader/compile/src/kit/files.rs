@@ -8,6 +8,8 @@ use serde::{Deserialize, Serialize};
 use super::JudgeBuild;
 use moulinette_host::cache;
 use moulinette_model::crates::{GeneralCrate, Series};
+use moulinette_submission::policy::Admitted;
+use moulinette_submission::sources::Sources;
 use moulinette_submission::student_manifest::ActiveDependency;
 
 /// The compiled files of one exercise. Paths are absolute.
@@ -28,6 +30,12 @@ pub struct ExerciseKit {
     /// The general crates that a submission may use if its manifest lists them.
     #[serde(default)]
     pub general: Vec<Library>,
+    /// The path crates that are compiled with each submission, each after its dependencies.
+    #[serde(default)]
+    pub rebuilt: Vec<Rebuilt>,
+    /// The crate among `rebuilt` for whose build this copy of the kit was made.
+    #[serde(skip)]
+    pub(crate) subject: Option<Box<Rebuilt>>,
     /// The directory where rustc finds transitive dependencies.
     pub dependencies: PathBuf,
     /// The folder with the output of the reference's build script, if the exercise has generated
@@ -70,6 +78,32 @@ pub struct Judged {
     pub runner: Library,
 }
 
+/// A student's earlier crate, or a path crate of the course that depends on such a crate. The kit
+/// has only what cargo has found out about its build.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Rebuilt {
+    /// The ID of the student's crate, or the folder of the course's crate. Messages put this name
+    /// before the crate's files.
+    pub(crate) name: String,
+    /// The root file and the sources of a crate of the course.
+    pub(crate) given: Option<(String, Sources)>,
+    pub(crate) library: Library,
+    pub(crate) dependencies: Vec<Library>,
+    /// The `cfg` options from the enabled features and from the build script.
+    pub(crate) cfgs: Vec<String>,
+    pub(crate) script_env: Vec<(String, String)>,
+    /// The folder with the output of the course's build script.
+    pub generated: Option<PathBuf>,
+}
+
+impl Rebuilt {
+    /// Returns the student's version of this crate, unless the crate is the course's.
+    pub(crate) fn find_in<'a>(&self, admitted: &'a Admitted) -> Option<&'a Admitted> {
+        let mut earlier = admitted.earlier().iter();
+        earlier.find(|it| self.given.is_none() && it.exercise().id.as_str() == self.name)
+    }
+}
+
 /// A compiled crate.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Library {
@@ -81,6 +115,9 @@ pub struct Library {
     /// Whether the course takes the crate from another source than crates.io, such as a path.
     #[serde(default)]
     pub(crate) has_own_source: bool,
+    /// Whether the crate is [`Rebuilt`]. `path` is then relative to the compiler's output folder.
+    #[serde(default)]
+    pub(crate) is_rebuilt: bool,
     /// The path of the compiled library.
     pub path: PathBuf,
     /// The version of the crate's Cargo package.
@@ -132,12 +169,12 @@ impl ExerciseKit {
     #[must_use]
     pub fn map_paths(mut self, map: impl Fn(&Path) -> PathBuf) -> Self {
         let mut paths = vec![&mut self.harness, &mut self.dependencies];
-        for library in self
-            .allowed
-            .iter_mut()
-            .chain(&mut self.dev)
-            .chain(&mut self.general)
-        {
+        let mut lists = vec![&mut self.allowed, &mut self.dev, &mut self.general];
+        for rebuilt in &mut self.rebuilt {
+            lists.push(&mut rebuilt.dependencies);
+            paths.extend(&mut rebuilt.generated);
+        }
+        for library in lists.into_iter().flatten().filter(|it| !it.is_rebuilt) {
             paths.push(&mut library.path);
         }
         if let Some(judged) = &mut self.judged {
@@ -170,7 +207,12 @@ impl ExerciseKit {
     /// not checked.
     pub(super) fn is_complete(&self) -> bool {
         let mut files = vec![&self.harness];
-        for library in self.allowed.iter().chain(&self.dev) {
+        for library in self
+            .allowed
+            .iter()
+            .chain(&self.dev)
+            .filter(|it| !it.is_rebuilt)
+        {
             files.push(&library.path);
         }
         if let Some(judged) = &self.judged {

@@ -161,6 +161,7 @@ fn combine(plain: &ExerciseKit, mut set: ExerciseKit) -> ExerciseKit {
         harness: set.harness,
         allowed: set.allowed,
         dev: set.dev,
+        rebuilt: set.rebuilt,
         general: set.general,
         dependencies: set.dependencies,
         digests,

@@ -195,7 +195,14 @@ fn write_root(
     }
 
     for folder in members.iter().copied().chain(course.path_crates()) {
-        copy_member(root, course, folder)?;
+        let earlier = exercise
+            .earlier
+            .iter()
+            .find(|it| folder == format!("templates/{}", it.id));
+        match earlier {
+            Some(earlier) => copy_solution(&root.join(folder), course, earlier)?,
+            None => copy_member(root, course, folder)?,
+        }
     }
 
     // A workspace cannot have both the reference's and the starter's copy of a path crate.
@@ -205,6 +212,21 @@ fn write_root(
         overwrite_manifest(&root.join(reference), member)?;
     }
     Ok(())
+}
+
+/// Writes the solution of an `earlier` exercise to `destination`, in place of its starter, with all
+/// the crates that a student's version may use.
+fn copy_solution(destination: &Path, course: &Course, earlier: &Exercise) -> Result<(), KitError> {
+    let folder = format!("reference/{}/", earlier.id);
+    for (path, bytes) in course.below(&folder) {
+        overwrite(&destination.join(&path[folder.len()..]), bytes)?;
+    }
+
+    let mut manifest = dependencies::reference_manifest(course, earlier);
+    dependencies::complete(&mut manifest, course, earlier);
+    manifest.remove_root_tables();
+    manifest.remove("dev-dependencies");
+    overwrite_manifest(destination, manifest)
 }
 
 /// Copies the course's crate in `folder` to the same place below `root`, without the tables of its

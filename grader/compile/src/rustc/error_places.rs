@@ -19,6 +19,10 @@ impl Builder<'_> {
         let root = self.directory.join(CRATE);
         write_sources(&root, admitted.sources(), admitted)?;
 
+        if self.compile_path_crates(admitted)?.is_err() {
+            return Ok(vec![(String::new(), 0)]);
+        }
+
         let mut crates = Crates::default();
         let mut places = Vec::new();
         for unit in self.units(admitted, &root, Emit::Metadata) {

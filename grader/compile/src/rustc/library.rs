@@ -84,7 +84,10 @@ impl Builder<'_> {
         let units = self.units(admitted, &root, emit);
 
         let mut crates = Crates::in_directory(self.directory);
-        let mut findings = Vec::new();
+        let mut findings = match self.compile_path_crates(admitted)? {
+            Ok(findings) => findings,
+            Err(failure) => return Ok(failure),
+        };
         for &unit in &units {
             let mut unit_findings = match self.compile_unit(admitted, unit, &mut crates)? {
                 Ok(unit_findings) => unit_findings,
@@ -232,7 +235,7 @@ impl Builder<'_> {
     /// The inner error is [`Compiled::Refused`] if the crate reads a file outside the submission or
     /// has forbidden unsafe code, and [`Compiled::Rejected`] if the library does not compile. The
     /// errors of a program are added to `crates`.
-    fn compile_unit(
+    pub(super) fn compile_unit(
         &self,
         admitted: &Admitted,
         unit: Unit<'_>,

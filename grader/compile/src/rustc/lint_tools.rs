@@ -228,7 +228,7 @@ impl Builder<'_> {
         options: &ClippyOptions,
     ) -> Result<Vec<Message>, BuildError> {
         let mut source = "extern crate alloc as _;\n".to_owned();
-        for library in &self.kit.allowed {
+        for library in self.kit.allowed.iter().filter(|it| !it.is_rebuilt) {
             source += &format!("extern crate {} as _;\n", library.name);
         }
         let root = self.directory.join("empty");

@@ -32,7 +32,18 @@ impl Builder<'_> {
     /// the course's features.
     pub(super) fn features<'f>(&'f self, manifest: &'f StudentManifest) -> Vec<&'f str> {
         if manifest.has_package() {
-            manifest.features()
+            // The users of a path crate may have turned off its default features.
+            let mut features = manifest.features();
+            if let Some(rebuilt) = &self.kit.subject {
+                features.retain(|name| {
+                    !rebuilt
+                        .library
+                        .disabled_features
+                        .iter()
+                        .any(|it| it == name)
+                });
+            }
+            features
         } else {
             self.suite.features.iter().map(String::as_str).collect()
         }

@@ -11,6 +11,7 @@ use crate::crates::general_for;
 use crate::diagnostic::Diagnostic;
 use crate::exercise_key::exercise_key;
 use crate::listing::Listing;
+use crate::portable_manifest::{PortableManifest, starter_id};
 use crate::published_starters;
 use crate::suite::{Suite, Test};
 use crate::{Course, calls, checks, config, discovery, lints, skeleton};
@@ -333,7 +334,31 @@ fn read_settings(
 
     exercise.general_crates = general_for(course, &exercise).map_err(|problem| vec![problem])?;
     exercise.starter = read_starter(course, id);
+    exercise.earlier = read_earlier(course, &exercise);
     Ok(exercise)
+}
+
+/// Returns the other starters that `exercise` depends on by path, directly or not.
+fn read_earlier(course: &Course, exercise: &Exercise) -> Vec<Exercise> {
+    let mut crates = BTreeMap::new();
+    if course.path_crates().next().is_some() {
+        for part in ["reference", "templates"] {
+            let manifest = PortableManifest::read(course, &format!("{part}/{}", exercise.id));
+            crates.extend(manifest.path_crates(course));
+        }
+    }
+
+    let mut earlier = Vec::new();
+    for (folder, manifest) in crates {
+        if let Some(id) = starter_id(&folder).filter(|id| *id != exercise.id) {
+            earlier.push(Exercise {
+                starter: read_starter(course, &id),
+                id,
+                ..exercise.for_dependency(manifest.contents.library_path())
+            });
+        }
+    }
+    earlier
 }
 
 /// Adds to `exercise` the settings that follow from its tests: its programs, whether it has cases,

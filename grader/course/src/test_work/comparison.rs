@@ -54,7 +54,7 @@ impl Comparison<'_> {
 
         for index in 0..entries.len() {
             let entry = &entries[index];
-            if entry.is_container() || !(is_integration_test || entry.is_test_code) {
+            if !is_integration_test && !entry.is_test_code {
                 continue;
             }
 

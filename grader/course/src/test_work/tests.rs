@@ -81,7 +81,7 @@ fn added_tests_and_their_helpers_are_no_work() {
         "#[tokio::test] async fn more() {}",
         "fn helper() {} #[test] fn more() { helper() }",
         "#[cfg(test)] mod more { fn helper() {} #[test] fn more() {} }",
-        "mod more { fn helper() {} #[test] fn more() {} }",
+        "mod more { fn helper() {} #[test] fn more() { helper() } }",
         "#[cfg(test)] mod tests { fn helper() {} }",
         "use std::fmt::Write; proptest! { #[test] fn more(n in 0..9) {} }",
         "macro_rules! row { ($n:ident) => { #[test] fn $n() {} } } row!(more);",

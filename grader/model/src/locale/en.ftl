@@ -728,6 +728,7 @@ files-no-source = no Rust file in the exercise's folder or its `src/`
 files-misplaced-entry = `{ $entry }` was graded, and `{ $path }` was not; if the work is in `{ $path }`, move it to `{ $entry }`
 files-broken-program = the program `{ $program }` does not compile: { $error }
 files-renamed-entry = this file was used as the crate root in place of `{ $entry }`
+files-no-earlier-crate = this exercise builds on your crate `{ $name }`, which is missing, unreadable or there several times, so its starter was used; hand in both crates
 files-undeclared-entry = this file is the crate root, in place of `{ $entry }`; if your work is in that other file, add `pub mod { $module };` here
 files-ambiguous-program = `{ $name }` may be your version of `{ $path }`, or another program; submit the whole crate with its `Cargo.toml`
 files-ambiguous-file = `{ $name }` could be any of { $paths }; submit it inside its folders

@@ -734,6 +734,7 @@ files-no-source = aucun fichier Rust dans le dossier de l'exercice ou son `src/`
 files-misplaced-entry = `{ $entry }` a été noté, mais pas `{ $path }` ; si le travail est dans `{ $path }`, déplacez-le vers `{ $entry }`
 files-broken-program = le programme `{ $program }` ne compile pas : { $error }
 files-renamed-entry = ce fichier a servi de racine de la crate à la place de `{ $entry }`
+files-no-earlier-crate = cet exercice s'appuie sur votre crate `{ $name }`, qui est absente, illisible ou présente plusieurs fois. Son code de départ a été utilisé. Rendez les deux crates
 files-undeclared-entry = ce fichier est la racine de la crate, à la place de `{ $entry }` ; si votre travail est dans cet autre fichier, ajoutez ici `pub mod { $module };`
 files-ambiguous-program = `{ $name }` peut être votre version de `{ $path }`, ou un autre programme ; rendez la crate entière avec son `Cargo.toml`
 files-ambiguous-file = `{ $name }` peut être l'un de ces fichiers : { $paths } ; rendez-le dans ses dossiers

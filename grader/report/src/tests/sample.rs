@@ -166,6 +166,7 @@ fn exercise(exercise: &str, title: &str) -> Exercise {
         budgets: Vec::new(),
         lints: Vec::new(),
         shims: Vec::new(),
+        earlier: Vec::new(),
         programs: Vec::new(),
         starter: Default::default(),
         tests: Default::default(),

@@ -215,7 +215,8 @@ fn read_distinct<'a>(
             name: "",
             folders: &[folder],
         };
-        let outcome = partial::read(&upload, &as_crate, exercise, limits)?.unwrap_or(as_crate);
+        let mut outcome = partial::read(&upload, &as_crate, exercise, limits)?.unwrap_or(as_crate);
+        super::earlier::add(&mut outcome, layout, folder, exercise, limits)?;
         let texts = TextsOfCopy::read(layout, folder, &outcome);
         let is_duplicate = distinct
             .iter()

@@ -25,7 +25,7 @@ pub struct Layout {
     /// The name of the uploaded folder or archive.
     pub(crate) name: String,
     /// All folders of the upload that have Rust code.
-    pub(super) with_code: Vec<Folder>,
+    pub(crate) with_code: Vec<Folder>,
     /// The exercises whose folders were found, but which are not graded because the grader knows
     /// only their IDs.
     pub(crate) others: BTreeSet<ExerciseId>,

@@ -1,6 +1,6 @@
 //! Walks an upload, including its archives, and collects the folders that may hold an exercise.
 
-use std::collections::VecDeque;
+use std::collections::{BTreeSet, VecDeque};
 use std::os::unix::fs::DirBuilderExt;
 use std::path::PathBuf;
 use std::{env, fs, io};
@@ -71,11 +71,26 @@ impl Search {
                     Ok(children) => queue.extend(children),
                     Err(error) => self.report_unlisted(&folder, error)?,
                 }
+            } else if is_within_limits && !folder.path.is_symlink() {
+                queue.extend(self.list_nested_exercises(&folder));
             }
 
             self.folders.push(folder);
         }
         Ok(())
+    }
+
+    /// Returns the crates of other exercises directly in `parent`, which is an exercise too.
+    fn list_nested_exercises(&self, parent: &Folder) -> Vec<Folder> {
+        let mut children = Vec::new();
+        for id in BTreeSet::from_iter(&self.course) {
+            let mut child = parent.child(parent.path.join(id.as_str()), id.as_str());
+            if !parent.holds(id) && child.path.join("Cargo.toml").is_file() {
+                child.assign(id.clone(), Match::Exact);
+                children.push(child);
+            }
+        }
+        children
     }
 
     /// Labels `folder` with the exercise that its Cargo package is named after. A label says which

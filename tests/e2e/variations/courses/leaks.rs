@@ -194,10 +194,17 @@ fn work_outside_the_code_is_private_and_graded_from_the_submission() {
         &[("table.txt", SENTINEL), ("inputs/one.answer", SENTINEL)],
     );
 
-    let summary = adopt(&example).expect(0).stdout;
+    let refusal = adopt(&example).expect(3).stdout;
+    assert!(
+        refusal.contains("`spec/table`: it needs `table.txt`"),
+        "{refusal}"
+    );
+
+    let summary = super::adoption::adopt(example.path(), "--skip lists/spec/table")
+        .expect(0)
+        .stdout;
     for line in [
         "the starter passes 0;",
-        "`spec/table` is skipped: it needs `table.txt`",
         "): `ANSWERS.md`, `query.sql`, `src/rule.txt`, `tasks/count.rs`, `tests/why.txt`\n",
         "of that name): `table.txt`\n",
         "`[tests]`): `inputs/one.answer`\n",

@@ -40,15 +40,22 @@ fn adoption_skips_each_failing_test_with_its_reason() {
         ],
     );
 
-    let summary = adopt(root, "").expect(0).stdout;
+    let limits = [
+        "`spec/b_reads`: it passes only after other tests",
+        "`spec/x_exits`: it passes under `cargo test`, but crashes",
+        "adding: --skip 'lab/spec/b_reads' --skip 'lab/spec/x_exits'\n",
+    ];
+    assert_has(&adopt(root, "").expect(3).stdout, &limits);
+    let summary = adopt(root, "--skip lab/spec/b_reads --skip lab/spec/x_exits")
+        .expect(0)
+        .stdout;
 
     let lines = [
         "lab: 2 tests (and 6 skipped); the starter passes 1",
         "`spec/wrong` is skipped: the solution fails it, also under `cargo test`",
         "`spec/doc::double::1` is skipped: the solution fails it, also under",
         "`spec/old` is skipped: it does not compile with the solution",
-        "`spec/b_reads` is skipped: it passes only after other tests",
-        "`spec/x_exits` is skipped: it passes under `cargo test`, but crashes",
+        "`spec/x_exits` is skipped: the instructor has left it out",
         "`spec/seeded` is skipped: the solution passes it only in some runs",
         "cargo cannot build a skipped test with the solution (error",
         "stops their own `cargo test`",
@@ -90,11 +97,17 @@ fn adoption_keeps_only_the_settings_of_graded_tests() {
         &[("done/lab/tests/all.rs", tests), ("done/lab/four.txt", "4")],
     );
 
+    assert_has(
+        &adopt(root, "").expect(3).stdout,
+        &["`spec/hoards`: it exceeds a limit on resources"],
+    );
+    adopt(root, "--skip lab/spec/hoards").expect(0);
+
+    // The course remembers the option.
     let summary = adopt(root, "").expect(0).stdout;
 
     let lines = [
         "lab: 1 test (and 2 skipped)",
-        "`spec/hoards` is skipped: it exceeds a limit on resources",
         "`spec/hoards_and_fails` is skipped: the solution fails it, also under",
         "network = \"loopback\": lab",
     ];

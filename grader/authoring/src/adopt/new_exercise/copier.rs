@@ -1,16 +1,14 @@
 //! Copies an exercise's crates, and the helpers that they depend on, to their paths in the course.
 
 use std::collections::BTreeSet;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
-use cargo_metadata::Target;
-
-use super::notes::UnsolvedHelper;
 use crate::adopt::crate_copy::CrateCopy;
 use crate::adopt::crates::Crate;
 use crate::adopt::error::CrateError;
 use crate::adopt::helper_crates::Helpers;
 use crate::adopt::{AdoptError, Files, standalone_manifest};
+use moulinette_model::ids::ExerciseId;
 
 /// Collects the copied files of one exercise.
 pub(super) struct Copier<'h> {
@@ -20,20 +18,17 @@ pub(super) struct Copier<'h> {
     pub(super) files: Files,
     /// The names in `crates/` of the path crates that were copied so far.
     pub(super) helper_names: BTreeSet<String>,
-    /// The copied path crates that lack code which the solution's copy has.
-    pub(super) unsolved_helpers: Vec<UnsolvedHelper>,
-    /// The folders of the starter's path crates that replace different copies of the solution's.
-    replacements: BTreeSet<PathBuf>,
+    /// The exercises that the copied crates depend on.
+    pub(super) earlier: BTreeSet<ExerciseId>,
 }
 
 impl<'h> Copier<'h> {
-    pub(super) fn new(helpers: &'h mut Helpers, replacements: BTreeSet<PathBuf>) -> Self {
+    pub(super) fn new(helpers: &'h mut Helpers) -> Self {
         Self {
-            replacements,
             helpers,
             files: Files::new(),
             helper_names: BTreeSet::new(),
-            unsolved_helpers: Vec::new(),
+            earlier: BTreeSet::new(),
         }
     }
 
@@ -78,20 +73,12 @@ impl<'h> Copier<'h> {
             return Ok(".".to_owned());
         }
 
-        // `helper` is the crate to copy, and `name` its folder in `crates/`. If `dir` holds the
-        // solution of an exercise, `helper` is the starter of that exercise, so that students never
-        // get the solution.
-        let (helper, name) = self.helpers.resolve(&dir)?;
-
-        // If that starter still lacks the solution's code, remember the starter as a likely cause
-        // of a failed trial.
-        if self.helpers.is_unsolved(&dir) || self.replacements.contains(&dir) {
-            self.unsolved_helpers.push(UnsolvedHelper {
-                name: name.clone(),
-                is_macro: helper.package.targets.iter().any(Target::is_proc_macro),
-            });
+        if let Some(id) = self.helpers.exercise_at(&dir) {
+            self.earlier.insert(id.clone());
+            return Ok(format!("../../templates/{id}"));
         }
 
+        let (helper, name) = self.helpers.resolve(&dir)?;
         let is_new = self.helper_names.insert(name.clone());
         if is_new {
             // The tests of a path crate are never built.

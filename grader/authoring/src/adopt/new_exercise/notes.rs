@@ -26,19 +26,11 @@ pub(in crate::adopt) struct Notes {
     pub(crate) config_warnings: BTreeSet<String>,
     /// The platform that `.cargo/config.toml` builds for, unless that is this host.
     pub(super) other_target: Option<String>,
-    /// The path crates of which the solution has another version than the students.
-    pub(super) unsolved_helpers: Vec<UnsolvedHelper>,
+    /// The path crates that the solution changes, but that are not among the adopted crates.
+    pub(super) unsolved_helpers: Vec<String>,
     /// The names of the solution's dependencies that were removed, because students must not get
     /// them.
     pub(super) withheld_dependencies: Vec<String>,
-}
-
-/// A path crate that lacks code which the solution's copy of it has.
-pub(super) struct UnsolvedHelper {
-    /// The crate's name in `crates/`.
-    pub(super) name: String,
-    /// Whether the crate is a procedural macro.
-    pub(super) is_macro: bool,
 }
 
 impl Notes {
@@ -62,19 +54,11 @@ impl Notes {
     /// Takes the `reason` why a trial has failed, and returns it with a further line for each known
     /// fact about the crates that may explain the failure.
     pub(super) fn add_likely_causes(&self, mut reason: String) -> String {
-        // The solution was built with the starter's version of a path crate. The errors follow from
-        // that, so the cause comes first.
-        if let Some(UnsolvedHelper { name, is_macro }) = self.unsolved_helpers.first() {
-            let cause = if *is_macro {
-                format!(
-                    "its work is in the procedural macro `{name}`, which cannot be graded, because a student's macro would run inside the compiler"
-                )
-            } else {
-                format!(
-                    "it needs the solution's version of the path crate `{name}`, but students get the starter's version, and work in a path crate is not graded"
-                )
-            };
-            reason = format!("{cause}\nwith the starter of `{name}`, {reason}");
+        for name in &self.unsolved_helpers {
+            reason += &format!(
+                "\nit was built with the starter's `{name}`, which the solution changes; give \
+                 `--starters` and `--solutions` folders that have that crate too"
+            );
         }
 
         // A removed dependency is the likeliest cause, so it comes before the error.

@@ -14,6 +14,7 @@ use moulinette_course::module_tree::other_module_file;
 use moulinette_course::portable_manifest::PortableManifest;
 use moulinette_course::rust::items;
 use moulinette_course::source_edit::patch;
+use moulinette_model::ids::ExerciseId;
 
 /// The top-level files and folders of a reference that are never a student's work by themselves.
 const NOT_WORK: [&str; 8] = [
@@ -71,7 +72,17 @@ pub(super) fn put_in(files: &mut Files, course: &Course, package: &Package) {
             files.insert(place, bytes.to_vec());
         }
     }
-    complete_manifest(files, course, package);
+    complete_manifest(files, course, id, package);
+
+    for id in package.exercise.earlier.iter().map(|it| &it.id) {
+        files.retain(|path, _| !path.starts_with(&format!("{id}/src/")));
+        for (path, bytes) in course.below(&format!("reference/{id}")) {
+            if !path.ends_with(manifest::FILE) {
+                files.insert(path["reference/".len()..].to_owned(), bytes.to_vec());
+            }
+        }
+        complete_manifest(files, course, id, package);
+    }
 }
 
 /// Returns the Rust file `text` without its test functions.
@@ -124,8 +135,7 @@ fn with_tests_of(code: &str, given: &str, package: &Package) -> String {
 
 /// Adds to the student's manifest the crates, features, targets and profiles that only the solution
 /// declares. The crates for tests are not added, since `init` must provide those crates.
-fn complete_manifest(files: &mut Files, course: &Course, package: &Package) {
-    let id = &package.exercise.id;
+fn complete_manifest(files: &mut Files, course: &Course, id: &ExerciseId, package: &Package) {
     let path = format!("{id}/{}", manifest::FILE);
     let mut own = Manifest::parse_or_empty(files.get(&path).map_or(&[], Vec::as_slice));
 
@@ -151,7 +161,7 @@ fn complete_manifest(files: &mut Files, course: &Course, package: &Package) {
     // The path crates that `init` wrote stay as they are.
     let locate = |crate_folder: &str| match crate_folder.strip_prefix(&folder) {
         Some(rest) if rest.is_empty() || rest.starts_with('/') => format!("{id}{rest}"),
-        _ => repository::locate(id, crate_folder),
+        _ => repository::locate(crate_folder),
     };
     let mut exported = solution.export_with_solutions(course, &locate);
     let added = Manifest::parse_or_empty(&exported.remove(&path).unwrap_or_default());

@@ -1,0 +1,79 @@
+//! Copies the tree of crates that an instructor wrote, so that cargo can run on it unchanged.
+
+use std::collections::BTreeSet;
+use std::io;
+use std::os::unix::fs::symlink;
+use std::path::{Path, PathBuf};
+
+use fs_err as fs;
+use walkdir::{DirEntry, WalkDir};
+
+use super::cargo_test::CratePlace;
+
+/// A crate in the instructor's own tree. All folders are absolute.
+#[derive(Debug, Clone, Default)]
+pub struct Original {
+    /// The folder to copy, which contains the workspace.
+    pub root: PathBuf,
+    /// The root of the crate's workspace.
+    pub workspace: PathBuf,
+    /// The folder of the crate.
+    pub folder: PathBuf,
+    /// The names of the crate's targets.
+    pub targets: Vec<String>,
+    /// The path of the crate's build script in `folder`.
+    pub build_script: Option<String>,
+}
+
+impl Original {
+    /// Copies the tree into `destination`, which stands for the root of the file system. The folders
+    /// above the tree get links to their other entries, so that relative paths keep their meaning.
+    pub(super) fn copy_to(&self, destination: &Path) -> io::Result<CratePlace> {
+        let locate = |path: &Path| destination.join(path.strip_prefix("/").unwrap_or(path));
+
+        for entry in walk(&self.root, destination.parent()) {
+            let entry = entry?;
+            let copy = locate(entry.path());
+            if entry.file_type().is_dir() {
+                fs::create_dir_all(copy)?;
+            } else if entry.path_is_symlink() {
+                symlink(fs::read_link(entry.path())?, copy)?;
+            } else if entry.file_type().is_file() {
+                fs::copy(entry.path(), copy)?;
+            }
+        }
+
+        let outer_folders = self.root.ancestors().skip(1).flat_map(Path::read_dir);
+        for path in outer_folders.flatten().flatten().map(|entry| entry.path()) {
+            if !self.root.starts_with(&path) && !is_left_out(&path) {
+                symlink(&path, locate(&path))?;
+            }
+        }
+        Ok(CratePlace {
+            folder: locate(&self.folder),
+            workspace: locate(&self.workspace),
+        })
+    }
+}
+
+/// Returns the paths of the Rust files below `folder`, relative to that folder.
+pub(super) fn list_code(folder: &Path) -> BTreeSet<String> {
+    let entries = walk(folder, None).flatten();
+    let paths =
+        entries.filter_map(|it| Some(it.path().strip_prefix(folder).ok()?.display().to_string()));
+    paths.filter(|path| path.ends_with(".rs")).collect()
+}
+
+/// Returns `root` and the entries below it, without the folder of the `kits`.
+fn walk(root: &Path, kits: Option<&Path>) -> impl Iterator<Item = walkdir::Result<DirEntry>> {
+    let is_wanted = move |it: &DirEntry| Some(it.path()) != kits && !is_left_out(it.path());
+    WalkDir::new(root).into_iter().filter_entry(is_wanted)
+}
+
+/// Returns whether `path` is cargo's output, git's data, or a file that would make rustup install
+/// another compiler than the grader's.
+fn is_left_out(path: &Path) -> bool {
+    let is_output = path.ends_with("target") && path.with_file_name("Cargo.toml").exists();
+    let is_toolchain = path.file_stem().is_some_and(|it| it == "rust-toolchain");
+    is_output || is_toolchain || path.ends_with(".git")
+}

@@ -1,0 +1,188 @@
+//! Labs that build on earlier labs, test helpers that students write, and crates that only cargo
+//! can build.
+
+use std::path::Path;
+
+use super::Example;
+use super::adoption::{adopt, assert_has, marks, write, write_crate};
+use super::handouts::{search, student};
+use crate::support::scratch;
+
+/// Occurs in the solutions, and nowhere else.
+const SENTINEL: &str = "the_answer";
+
+/// Writes a workspace in which `scan` uses `pages` through the given crate `disk`.
+fn write_labs(root: &Path, offset: &str, span: &str) {
+    let manifest = |name, used| {
+        format!(
+            "package = {{ name = '{name}', edition = '2021' }}\ndependencies.{used}.path = '../{used}'"
+        )
+    };
+    let pages = format!(
+        "pub fn offset(n: u32) -> u32 {{ {offset} }}
+        #[test] fn third() {{ assert_eq!(offset(3) - offset(1), 16); }}"
+    );
+    let scan = format!(
+        "pub fn span(a: u32, b: u32) -> u32 {{ {span} }}
+        #[test] fn spans() {{ assert_eq!([span(1, 3), span(1, 2)], [16, 8]); }}"
+    );
+    let test = "#[test] fn agrees() { assert_eq!(scan::span(0, 5), disk::offset(5)); }";
+
+    write_crate(root, "pages", "pages", &pages);
+    write(
+        root,
+        &[
+            ("Cargo.toml", "workspace.members = ['scan']"),
+            ("disk/Cargo.toml", &manifest("disk", "pages")),
+            (
+                "disk/build.rs",
+                "fn main() { println!(\"cargo:rustc-cfg=built\") }",
+            ),
+            ("disk/src/lib.rs", "#[cfg(built)] pub use pages::offset;"),
+            ("scan/Cargo.toml", &manifest("scan", "disk")),
+            ("scan/src/lib.rs", &scan),
+            ("scan/tests/all.rs", test),
+        ],
+    );
+}
+
+#[test]
+fn a_lab_is_graded_with_the_students_own_earlier_lab() {
+    let example = Example(scratch());
+    let root = example.path();
+    let span = "disk::offset(b - a)";
+    write_labs(&root.join("start"), "todo!()", "todo!()");
+    write_labs(
+        &root.join("done"),
+        "let the_answer = 8; n * the_answer",
+        span,
+    );
+
+    let lines = ["scan: 2 tests;", "it builds on each student's own `pages`"];
+    assert_has(&adopt(root, "").expect(0).stdout, &lines);
+    example.run("verify scan").expect(0);
+
+    // Only the earlier crate differs between these uploads.
+    for (offset, mark, quoted) in [
+        ("n << 3", 100.0, "spans"),
+        ("n", 50.0, "spans"),
+        ("true", 0.0, "\"pages/src/lib.rs\""),
+        ("panic!()", 0.0, "\"pages/src/lib.rs\""),
+        ("unsafe { n.unchecked_mul(8) }", 0.0, "\"pages/src/lib.rs\""),
+    ] {
+        write_labs(&root.join("work"), offset, span);
+        let card = example
+            .run("grade work --exercise scan --format json")
+            .json();
+        assert_eq!(card["exercises"][0]["percentage"], mark, "{card}");
+        assert_has(&card.to_string(), &[quoted]);
+    }
+
+    // A path that leaves the upload is not followed.
+    let manifest = "package.name = 'scan'\npackage.edition = '2021'\ndependencies.disk.path = '../../done/disk'";
+    example.write("work/scan", &[("Cargo.toml", manifest)]);
+    let alone = example.run("grade work/scan --format json").stdout;
+    assert_has(&alone, &["builds on your crate `pages`"]);
+
+    example.run("handout handout --exercise scan").expect(0);
+    student(&example, "init copy").expect(0);
+    assert_eq!(search(&example, "handout", SENTINEL), "");
+    assert_eq!(search(&example, "copy", SENTINEL), "");
+
+    let scan = format!("pub fn span(a: u32, b: u32) -> u32 {{ {span} }}");
+    let pages = "pub fn offset(n: u32) -> u32 { 8 * n }";
+    example.write(
+        "copy",
+        &[("scan/src/lib.rs", &scan), ("pages/src/lib.rs", pages)],
+    );
+    let card = student(&example, "grade copy/scan --format json").json();
+    assert_eq!(card["exercises"][0]["percentage"], 100.0, "{card}");
+}
+
+#[test]
+fn students_write_the_test_helpers_that_the_solution_changes() {
+    let example = Example(scratch());
+    let root = example.path();
+    let code = "pub struct Parcel { FIELD: u8 }
+        impl Parcel { pub fn weight(&self) -> u8 { self.FIELD } }
+        #[cfg(test)] impl Parcel {
+            fn of(n: u8) -> Self { Parcel { FIELD: n } }
+            fn check(&self, n: u8) { assert_eq!(self.weight(), n) }
+        }
+        #[cfg(test)] mod checks {
+            use super::*;
+            fn light() -> Parcel { Parcel { FIELD: 1 } }
+            #[test] fn any() { Parcel::of(7).check(7) }
+            #[test] fn one() { light().check(1) }
+        }";
+    let starter = code.replace("self.FIELD", "0");
+    let emptied = starter.replace("assert_eq!(self.weight(), n)", "");
+    for (folder, code, field) in [
+        ("start", &*starter, "a"),
+        ("done", code, SENTINEL),
+        ("work", code, "mass"),
+        ("idle", &emptied, "a"),
+    ] {
+        write_crate(
+            &root.join(folder),
+            "lab",
+            "lab",
+            &code.replace("FIELD", field),
+        );
+    }
+
+    let summary = adopt(root, "--tests start").expect(0).stdout;
+
+    assert_has(&summary, &["src/lib.rs: `fn Parcel::of`, `fn light`\n"]);
+    assert_eq!(marks(root, "work")[0].1, 100.0);
+    assert_eq!(marks(root, "idle")[0].1, 0.0);
+    example.run("verify").expect(0);
+    example.run("init copy").expect(0);
+    assert_eq!(search(&example, "course/exercises", SENTINEL), "");
+    let written = std::fs::read_to_string(root.join("copy/lab/src/lib.rs")).unwrap();
+    assert_eq!(written, starter.replace("FIELD", "a"));
+}
+
+#[test]
+fn a_refusal_has_its_true_reason() {
+    let place = scratch();
+    let root = place.path();
+    for (name, code) in [
+        ("broken", "fn f() -> u8 {}"),
+        ("derive", "fn f() {}"),
+        ("nightly", "#![feature(test)]"),
+        ("user", ""),
+        ("wire", "mod made;"),
+    ] {
+        write_crate(&root.join("start"), name, name, "");
+        write_crate(&root.join("done"), name, name, code);
+    }
+    for folder in ["start", "done"] {
+        write(
+            &root.join(folder),
+            &[
+                (
+                    "derive/Cargo.toml",
+                    "package.name = 'derive'\nlib.proc-macro = true",
+                ),
+                (
+                    "user/Cargo.toml",
+                    "package.name = 'user'\ndependencies.derive.path = '../derive'",
+                ),
+                (
+                    "wire/build.rs",
+                    "fn main() { std::fs::write(\"src/made.rs\", \"\").unwrap() }",
+                ),
+            ],
+        );
+    }
+
+    let lines = [
+        "broken: cargo cannot build it either",
+        "nightly: it needs a nightly compiler",
+        "user: it needs the students' work in `derive`, which cannot be graded: it is a procedural",
+        "wire: the build script `build.rs` writes `src/made.rs`",
+    ];
+    assert_has(&adopt(root, "").expect(3).stdout, &lines);
+    assert!(!root.join("done/wire/src/made.rs").exists());
+}
