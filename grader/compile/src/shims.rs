@@ -13,13 +13,10 @@
 
 use std::collections::BTreeMap;
 
+use moulinette_course::rust::cfg::Cfg;
+use moulinette_course::rust::items::{self, Item};
 use moulinette_course::source_edit::{Patch, instead, patch};
 use moulinette_model::shim::Shim;
-use moulinette_submission::tokens::with_lexer;
-
-mod index;
-
-use index::Index;
 
 /// Source texts by path.
 pub type Files = BTreeMap<String, String>;
@@ -44,7 +41,7 @@ pub(crate) fn apply<T, E>(
     if shims.is_empty() {
         return Ok(None);
     }
-    let edits_by_shim = with_lexer(|| plan(shims, files));
+    let edits_by_shim = plan(shims, files);
     let mut compile_with = |edits: &[Edit<'_>]| {
         if edits.is_empty() {
             return Ok(None);
@@ -69,42 +66,52 @@ pub(crate) fn apply<T, E>(
 /// Returns for each of the `shims` the edits that add it to the submission's `files`. The list is
 /// empty for a shim that is not needed.
 fn plan<'a>(shims: &[Shim], files: &'a Files) -> Vec<Vec<Edit<'a>>> {
-    let index = Index::of(files);
-
-    let mut edits_by_shim = Vec::new();
-    for shim in shims {
-        edits_by_shim.push(match shim {
-            Shim::Field { owner, name } => publish_field(&index, files, owner, name),
-            Shim::Method { owner, name, .. } if index.has_method(owner, name) => Vec::new(),
-            Shim::Method { owner, code, .. } => add_method(&index, owner, code),
-        });
+    let read = Vec::from_iter(files.values().map(|text| items::read(text, Cfg::host())));
+    let mut all = Vec::new();
+    for (path, items) in files.keys().zip(&read) {
+        all.extend(items::walk(items).map(|(item, _)| (path.as_str(), item)));
     }
-    edits_by_shim
+    shims
+        .iter()
+        .map(|shim| plan_one(shim, &all, files))
+        .collect()
 }
 
-/// Returns the edits that make `field` public in each struct called `owner` in which the field is
-/// not yet `pub`.
-fn publish_field<'a>(index: &Index<'a>, files: &Files, owner: &str, field: &str) -> Vec<Edit<'a>> {
+/// Returns the edits that add `shim` to each struct with the name of its owner. `items` are all
+/// items of `files`, each with the path of its file.
+fn plan_one<'a>(shim: &Shim, items: &[(&'a str, &Item)], files: &Files) -> Vec<Edit<'a>> {
+    let (Shim::Field { owner, name } | Shim::Method { owner, name, .. }) = shim;
+    let blocks = items
+        .iter()
+        .filter(|(_, it)| it.type_name.as_ref() == Some(owner));
+    let has_method = blocks
+        .flat_map(|(_, it)| &it.children)
+        .any(|it| it.name == *name);
+
     let mut edits = Vec::new();
-    for declaration in index.structs(owner) {
-        if let Some(visibility) = declaration.private_fields.get(field)
-            && let Some(old_text) = files[declaration.file].get(visibility.clone())
-        {
-            let public = instead(old_text, "pub ", "");
-            edits.push((declaration.file, (visibility.clone(), public)));
+    for &(file, item) in items {
+        if item.keyword != "struct" || item.name != *owner {
+            continue;
         }
-    }
-    edits
-}
 
-/// Returns the edits that add a method with this `code` to each struct called `owner`.
-fn add_method<'a>(index: &Index<'a>, owner: &str, code: &str) -> Vec<Edit<'a>> {
-    let mut edits = Vec::new();
-    // Placed next to the struct, the method sees its private fields in any module layout.
-    for declaration in index.structs(owner) {
-        let after_struct = declaration.end..declaration.end;
-        let impl_block = format!(" impl {owner} {{ {code} }}");
-        edits.push((declaration.file, (after_struct, impl_block)));
+        match shim {
+            Shim::Field { .. } => {
+                if let Some(field) = item
+                    .fields
+                    .iter()
+                    .find(|it| it.name == *name && !it.is_public)
+                {
+                    let public = instead(&files[file][field.visibility.clone()], "pub ", "");
+                    edits.push((file, (field.visibility.clone(), public)));
+                }
+            }
+            Shim::Method { .. } if has_method => {}
+            // Placed next to the struct, the method sees its private fields in any module layout.
+            Shim::Method { code, .. } => {
+                let end = item.bytes.end;
+                edits.push((file, (end..end, format!(" impl {owner} {{ {code} }}"))));
+            }
+        }
     }
     edits
 }

@@ -9,12 +9,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use proc_macro2::{Group, TokenStream, TokenTree};
-use syn::Item;
 
 use crate::checks::CheckCode;
 use crate::extracted::Expectation;
 use crate::listing::{Listed, TargetKind};
-use crate::module_tree::Module;
+use crate::rust::cfg::Cfg;
+use crate::rust::modules::{self, Module};
 use crate::suite::Suite;
 use crate::{Course, checks};
 use moulinette_model::check::CheckInfo;
@@ -57,7 +57,11 @@ pub(crate) fn add(course: &Course, exercise: &Exercise, suite: &Suite, checks: &
 
     // Beside a hand-written judge, the majority of all hidden checks decides. A few checks with
     // known calls would hide that the calls of the others are unknown.
-    let generated_module = reader.parse_exercise_file(checks::DRIVER_MODULE_FILE);
+    let generated_module = course.bytes(&format!(
+        "exercises/{}/{}",
+        exercise.id,
+        checks::DRIVER_MODULE_FILE
+    ));
     if generated_module.is_some() {
         return;
     }
@@ -65,8 +69,7 @@ pub(crate) fn add(course: &Course, exercise: &Exercise, suite: &Suite, checks: &
     // 2. Hidden checks come second, because their reduced checks depend on the budgets' calls.
     let is_budget = |check: &&CheckInfo| check.id.kind() == CheckKind::Budget;
     let budgets = Vec::from_iter(checks.iter().filter(is_budget).cloned());
-    let helpers =
-        Definitions::of_items(&reader.parse_exercise_file("checks.rs").unwrap_or_default());
+    let helpers = reader.read_exercise_file("checks.rs");
     let resolve = |code| library.resolve(&helpers.follow("", code));
 
     for code in checks::step_code(course, &exercise.id) {
@@ -101,23 +104,24 @@ struct Reader<'a> {
 impl Reader<'_> {
     /// Returns the functions of the reference's library.
     fn read_library(&self) -> Library {
-        let read = |parse_file: &dyn Fn(&str) -> Option<Vec<Item>>| {
-            Library::read(Module::root(&self.exercise.entry, parse_file), parse_file)
-        };
-        let parse_starter_file =
-            |path: &str| self.parse_file(&format!("templates/{}/{path}", self.exercise.id));
+        let entry = &self.exercise.entry;
+        let starter = self
+            .course
+            .texts(&format!("templates/{}", self.exercise.id));
 
-        let mut library = read(&|path| self.parse_crate_file(path));
-        library.mark_provided(&read(&parse_starter_file));
+        let mut library = Library::read(&self.read_crate(entry));
+        library.mark_provided(&Library::read(&Code::read(
+            starter,
+            entry,
+            &self.suite.cfg(),
+        )));
         library
     }
 
     /// Returns the names that each budget mentions, in its set-up or in its measured code.
     fn read_budgets(&self) -> BTreeMap<CheckId, Mentions> {
-        let read =
-            |file| Definitions::of_items(&self.parse_exercise_file(file).unwrap_or_default());
         let is_declared_in_checks = checks::has_budgets(self.course, &self.exercise.id);
-        let definitions = read(if is_declared_in_checks {
+        let definitions = self.read_exercise_file(if is_declared_in_checks {
             "checks.rs"
         } else {
             "workload.rs"
@@ -158,35 +162,54 @@ impl Reader<'_> {
 
     /// Returns the tests of one test program, and their helpers.
     fn read_test_code(&self, listed: &Listed) -> Definitions {
-        let parse_file = |path: &str| self.parse_crate_file(path);
-        let target = self.suite.target(listed);
-        let root = target.and_then(|target| Module::root(&target.path, &parse_file));
-
+        let root = self.suite.target(listed).map_or("", |target| &target.path);
         let is_all_test_code = listed.kind == TargetKind::Test;
         let tests = BTreeSet::from_iter(listed.tests.iter().cloned());
-        Definitions::of_tests(root, &parse_file, is_all_test_code, tests)
+        Definitions::read(&self.read_crate(root), is_all_test_code, tests)
     }
 
-    /// Parses a file of the reference, or of its tests. Returns `None` if the file is missing or
-    /// invalid.
-    fn parse_crate_file(&self, path: &str) -> Option<Vec<Item>> {
-        let in_reference = format!("reference/{}/{path}", self.exercise.id);
-        let bytes = match self.suite.files.get(path) {
-            Some(bytes) => bytes,
-            None => self.course.bytes(&in_reference)?,
-        };
-        let file = syn::parse_file(&String::from_utf8_lossy(bytes));
-        Some(file.ok()?.items)
+    /// Reads the target of the reference, or the test program, with the root file `root`.
+    fn read_crate(&self, root: &str) -> Code {
+        let mut texts = self
+            .course
+            .texts(&format!("reference/{}", self.exercise.id));
+        for (path, bytes) in self
+            .suite
+            .files
+            .iter()
+            .filter(|(it, _)| it.ends_with(".rs"))
+        {
+            texts.insert(path.clone(), String::from_utf8_lossy(bytes).into_owned());
+        }
+        Code::read(texts, root, &self.suite.cfg())
     }
 
-    fn parse_exercise_file(&self, name: &str) -> Option<Vec<Item>> {
-        self.parse_file(&format!("exercises/{}/{name}", self.exercise.id))
+    fn read_exercise_file(&self, name: &str) -> Definitions {
+        let text = self
+            .course
+            .text(&format!("exercises/{}/{name}", self.exercise.id));
+        Definitions::read(
+            &Code::of_file(&text.unwrap_or_default()),
+            true,
+            BTreeSet::new(),
+        )
+    }
+}
+
+/// The modules of one crate, and the texts of their files by path.
+struct Code {
+    modules: Vec<Module>,
+    texts: BTreeMap<String, String>,
+}
+
+impl Code {
+    fn read(texts: BTreeMap<String, String>, root: &str, cfg: &Cfg) -> Self {
+        let modules = modules::read(&texts, root, cfg);
+        Self { modules, texts }
     }
 
-    /// Parses the file at `path` in the course.
-    fn parse_file(&self, path: &str) -> Option<Vec<Item>> {
-        let text = self.course.text(path)?;
-        Some(syn::parse_file(&text).ok()?.items)
+    fn of_file(text: &str) -> Self {
+        Self::read([(String::new(), text.to_owned())].into(), "", Cfg::host())
     }
 }
 

@@ -8,6 +8,7 @@
 //! this reader whether an item is a test.
 
 pub mod cfg;
+pub mod fields;
 pub mod imports;
 pub mod items;
 pub mod modules;

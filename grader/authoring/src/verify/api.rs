@@ -4,8 +4,8 @@
 
 use std::collections::BTreeSet;
 
-use syn::{Ident, ImplItem, Item, TraitItem, Visibility};
-
+use moulinette_course::rust::cfg::Cfg;
+use moulinette_course::rust::items::{self, Item};
 use moulinette_course::rust::tokens::words;
 
 /// Returns the names of the reference's public items that occur in none of the `users`. `reference`
@@ -14,12 +14,8 @@ use moulinette_course::rust::tokens::words;
 pub(super) fn unused(reference: &[String], users: &[String]) -> BTreeSet<String> {
     let mut public = BTreeSet::new();
     for source in reference {
-        // A syntax error is reported when the reference is compiled.
-        let Ok(file) = syn::parse_file(source) else {
-            continue;
-        };
-        for item in &file.items {
-            public.extend(public_names(item).iter().map(ToString::to_string));
+        for item in &items::read(source, Cfg::host()) {
+            public.extend(public_names(item).into_iter().cloned());
         }
     }
 
@@ -30,50 +26,29 @@ pub(super) fn unused(reference: &[String], users: &[String]) -> BTreeSet<String>
     public.difference(&used).cloned().collect()
 }
 
-fn is_public(visibility: &Visibility) -> bool {
-    matches!(visibility, Visibility::Public(_))
-}
-
 /// Returns the names of the public functions, methods, fields and variants that `item` declares.
 /// The names of types are left out, because using a field or a method already requires the type.
-fn public_names(item: &Item) -> Vec<&Ident> {
-    let mut names = Vec::new();
-    match item {
-        Item::Fn(function) if is_public(&function.vis) => names.push(&function.sig.ident),
-        Item::Struct(definition) if is_public(&definition.vis) => {
-            for field in &definition.fields {
-                if let Some(name) = &field.ident
-                    && is_public(&field.vis)
-                {
-                    names.push(name);
-                }
-            }
-        }
-        Item::Enum(definition) if is_public(&definition.vis) => {
-            for variant in &definition.variants {
-                names.push(&variant.ident);
-            }
-        }
-        Item::Trait(definition) if is_public(&definition.vis) => {
-            for member in &definition.items {
-                if let TraitItem::Fn(method) = member {
-                    names.push(&method.sig.ident);
-                }
-            }
-        }
-        // The methods of a trait's implementation are declared by the trait.
-        Item::Impl(block) if block.trait_.is_none() => {
-            for member in &block.items {
-                if let ImplItem::Fn(method) = member
-                    && is_public(&method.vis)
-                {
-                    names.push(&method.sig.ident);
-                }
-            }
-        }
-        _ => {}
+fn public_names(item: &Item) -> Vec<&String> {
+    if item.is_inherent_impl() {
+        return item.children.iter().flat_map(public_names).collect();
     }
-    names
+
+    let named_fields = item
+        .fields
+        .iter()
+        .filter(|it| !it.name.starts_with(char::is_numeric));
+    let methods = item.children.iter().filter(|it| it.keyword == "fn");
+    match item.keyword.as_str() {
+        _ if item.visibility != "pub" => Vec::new(),
+        "fn" => vec![&item.name],
+        "struct" => named_fields
+            .filter(|it| it.is_public)
+            .map(|it| &it.name)
+            .collect(),
+        "enum" => named_fields.map(|it| &it.name).collect(),
+        "trait" => methods.map(|it| &it.name).collect(),
+        _ => Vec::new(),
+    }
 }
 
 #[cfg(test)]

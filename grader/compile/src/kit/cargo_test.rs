@@ -11,6 +11,7 @@ use std::time::Duration;
 use fs_err as fs;
 use tempfile::TempDir;
 
+use super::original::locate;
 use super::{Kit, KitError, Original, PROFILE, cargo, workspace};
 use moulinette_course::Course;
 use moulinette_course::catalog::Package;
@@ -80,7 +81,12 @@ impl CargoTest<'_> {
     pub(super) fn copy_original(&mut self, original: &Original) -> Result<CratePlace, KitError> {
         self.is_original = true;
         self.profile = "test";
-        Ok(original.copy_to(self.root())?)
+
+        original.copy_to(self.root())?;
+        Ok(CratePlace {
+            folder: locate(self.root(), &original.folder),
+            workspace: locate(self.root(), &original.workspace),
+        })
     }
 
     /// Runs `cargo build` on the crate at `place`, if the crate has programs. The programs then

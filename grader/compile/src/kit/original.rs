@@ -8,8 +8,6 @@ use std::path::{Path, PathBuf};
 use fs_err as fs;
 use walkdir::{DirEntry, WalkDir};
 
-use super::cargo_test::CratePlace;
-
 /// A crate in the instructor's own tree. All folders are absolute.
 #[derive(Debug, Clone, Default)]
 pub struct Original {
@@ -28,12 +26,10 @@ pub struct Original {
 impl Original {
     /// Copies the tree into `destination`, which stands for the root of the file system. The folders
     /// above the tree get links to their other entries, so that relative paths keep their meaning.
-    pub(super) fn copy_to(&self, destination: &Path) -> io::Result<CratePlace> {
-        let locate = |path: &Path| destination.join(path.strip_prefix("/").unwrap_or(path));
-
+    pub(super) fn copy_to(&self, destination: &Path) -> io::Result<()> {
         for entry in walk(&self.root, destination.parent()) {
             let entry = entry?;
-            let copy = locate(entry.path());
+            let copy = locate(destination, entry.path());
             if entry.file_type().is_dir() {
                 fs::create_dir_all(copy)?;
             } else if entry.path_is_symlink() {
@@ -46,14 +42,16 @@ impl Original {
         let outer_folders = self.root.ancestors().skip(1).flat_map(Path::read_dir);
         for path in outer_folders.flatten().flatten().map(|entry| entry.path()) {
             if !self.root.starts_with(&path) && !is_left_out(&path) {
-                symlink(&path, locate(&path))?;
+                symlink(&path, locate(destination, &path))?;
             }
         }
-        Ok(CratePlace {
-            folder: locate(&self.folder),
-            workspace: locate(&self.workspace),
-        })
+        Ok(())
     }
+}
+
+/// Returns the place of the absolute `path` in the copy at `destination`.
+pub(super) fn locate(destination: &Path, path: &Path) -> PathBuf {
+    destination.join(path.strip_prefix("/").unwrap_or(path))
 }
 
 /// Returns the paths of the Rust files below `folder`, relative to that folder.

@@ -2,16 +2,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use proc_macro2::{TokenStream, TokenTree};
-use quote::ToTokens;
-use syn::visit::Visit;
-use syn::{Attribute, Item, UseRename, UseTree};
+use proc_macro2::TokenStream;
 
+use super::Code;
 use super::mentions::Mentions;
-use super::operators::text_of;
 use crate::item_path::join;
-use crate::module_tree::{Module, ParseFile};
-use crate::rust::cfg::is_for_tests;
+use crate::rust::items::{self, Item};
+use crate::rust::tokens::words;
 
 /// The named items of a test program, a `checks.rs` or a `workload.rs`.
 #[derive(Default)]
@@ -34,100 +31,57 @@ struct Definition {
 }
 
 impl Definitions {
-    /// Returns the definitions of a single file.
-    pub(super) fn of_items(items: &[Item]) -> Self {
-        let mut definitions = Self::default();
-        for item in items {
-            definitions.add_item("", item);
-        }
-        definitions
-    }
-
-    /// Returns the definitions of the test program with the module `root` and the paths `tests`.
-    /// Unless the program `is_all_test_code`, only the items that exist for tests are kept.
-    pub(super) fn of_tests(
-        root: Option<Module>,
-        parse_file: ParseFile<'_>,
-        is_all_test_code: bool,
-        tests: BTreeSet<String>,
-    ) -> Self {
+    /// Returns the definitions in `code`, whose tests have the paths `tests`. Unless the program
+    /// `is_all_test_code`, only the items that exist for tests are kept.
+    pub(super) fn read(code: &Code, is_all_test_code: bool, tests: BTreeSet<String>) -> Self {
         let mut definitions = Self {
             tests,
             ..Self::default()
         };
-
-        let mut pending = Vec::from_iter(root.map(|root| (root, is_all_test_code)));
-        while let Some((module, is_test_module)) = pending.pop() {
+        for module in &code.modules {
             for item in &module.items {
-                let is_for_tests = is_test_module || is_test_code(item);
-                if let Item::Mod(declaration) = item {
-                    let submodules = module.open(declaration, parse_file).into_iter();
-                    pending.extend(submodules.map(|submodule| (submodule, is_for_tests)));
-                } else if is_for_tests {
-                    definitions.add_item(&module.path, item);
+                if is_all_test_code || module.is_test || item.is_test {
+                    definitions.add_item(&module.path, item, &code.texts[&module.file]);
                 }
             }
         }
         definitions
     }
 
-    fn add_item(&mut self, module: &str, item: &Item) {
-        let code = item.to_token_stream();
-        match item {
-            Item::Fn(function) => self.add(module, &function.sig.ident, false, code),
-            Item::Const(constant) => self.add(module, &constant.ident, false, code),
-            Item::Static(variable) => self.add(module, &variable.ident, false, code),
-            Item::Struct(definition) => self.add(module, &definition.ident, false, code),
-            Item::Type(alias) => self.add(module, &alias.ident, false, code),
-            Item::Use(import) => {
-                let imports = self.imports.entry(module.to_owned()).or_default();
-                imports.extend(list_imports("", &import.tree));
-
-                let mut renames = Renames::default();
-                renames.visit_item_use(import);
-                for UseRename { ident, rename, .. } in renames.0 {
-                    self.add(module, rename, false, ident.to_token_stream());
-                }
-            }
-            Item::Macro(call) => match &call.ident {
-                Some(name) => self.add(module, name, false, code),
-                None => {
-                    self.add_inner_functions(module, code.clone(), false);
-                    self.macro_calls.push((module.to_owned(), code));
-                }
-            },
-            Item::Impl(_) | Item::Trait(_) => self.add_inner_functions(module, code, true),
-            _ => self.add_inner_functions(module, code, false),
+    /// Adds an `item` of the file `text`, and the functions in its body.
+    fn add_item(&mut self, module: &str, item: &Item, text: &str) {
+        let code = &text[item.bytes.clone()];
+        if item.is_macro_call() {
+            self.macro_calls
+                .push((module.to_owned(), code.parse().unwrap_or_default()));
+        } else if item.has_name() && !matches!(item.keyword.as_str(), "enum" | "mod" | "trait") {
+            self.add(module, &item.name, false, code);
         }
-    }
 
-    /// Adds each function with a body that is written somewhere in `code`.
-    fn add_inner_functions(&mut self, module: &str, code: TokenStream, is_method: bool) {
-        let tokens = Vec::from_iter(code);
-        let texts = Vec::from_iter(tokens.iter().map(text_of));
-
-        for (index, token) in tokens.iter().enumerate() {
-            if let TokenTree::Group(group) = token {
-                self.add_inner_functions(module, group.stream(), is_method);
+        for import in &item.imports {
+            let mut segments = import.path.rsplit("::").map(str::to_owned);
+            let last = segments.next().unwrap_or_default();
+            if import.is_renamed {
+                self.add(module, &import.name, false, &last);
             }
+            let imports = self.imports.entry(module.to_owned()).or_default();
+            imports.push((segments.next().unwrap_or_default(), last));
+        }
 
-            let end = (index..texts.len()).find(|&at| texts[at] == "{" || texts[at] == ";");
-            if texts[index] == "fn"
-                && let Some(end) = end
-                && texts[end] == "{"
-            {
-                let function = tokens[index..=end].iter().cloned().collect();
-                self.add(module, &texts[index + 1], is_method, function);
+        for (inner, _) in items::walk(&item.children) {
+            if inner.keyword == "fn" && inner.body.is_some() {
+                let code = &text[inner.keyword_start..inner.bytes.end];
+                self.add(module, &inner.name, !item.is_macro_call(), code);
             }
         }
     }
 
-    fn add(&mut self, module: &str, name: &impl ToString, is_method: bool, code: TokenStream) {
+    fn add(&mut self, module: &str, name: &str, is_method: bool, code: &str) {
         self.all.push(Definition {
             module: module.to_owned(),
-            name: name.to_string(),
+            name: name.to_owned(),
             is_method,
-            code,
+            code: code.parse().unwrap_or_default(),
         });
     }
 
@@ -155,7 +109,8 @@ impl Definitions {
         }
 
         let mut calls = self.macro_calls.iter();
-        let call = calls.find(|(path, code)| path == module && contains(code.clone(), name));
+        let call = calls
+            .find(|(path, code)| path == module && words(&code.to_string()).any(|it| it == name));
         call.map(|(_, code)| code)
     }
 
@@ -200,49 +155,4 @@ impl Definition {
         let mut paths = mentions.associated.iter();
         mentions.methods.contains(&self.name) || paths.any(|(_, name)| *name == self.name)
     }
-}
-
-/// Returns the last module and the item of each import in `tree`, which follows the module `parent`.
-fn list_imports(parent: &str, tree: &UseTree) -> Vec<(String, String)> {
-    let item = match tree {
-        UseTree::Path(path) => return list_imports(&path.ident.to_string(), &path.tree),
-        UseTree::Group(group) => {
-            let trees = group.items.iter();
-            return trees.flat_map(|tree| list_imports(parent, tree)).collect();
-        }
-        UseTree::Name(name) => name.ident.to_string(),
-        UseTree::Rename(rename) => rename.ident.to_string(),
-        UseTree::Glob(_) => "*".to_owned(),
-    };
-    vec![(parent.to_owned(), item)]
-}
-
-/// The `name as other` parts of an import.
-#[derive(Default)]
-struct Renames<'a>(Vec<&'a UseRename>);
-
-impl<'a> Visit<'a> for Renames<'a> {
-    fn visit_use_rename(&mut self, rename: &'a UseRename) {
-        self.0.push(rename);
-    }
-}
-
-/// Returns whether `item` has an attribute such as `#[cfg(test)]` or `#[test]`.
-pub(super) fn is_test_code(item: &Item) -> bool {
-    let attributes: &[Attribute] = match item {
-        Item::Fn(item) => &item.attrs,
-        Item::Impl(item) => &item.attrs,
-        Item::Macro(item) => &item.attrs,
-        Item::Mod(item) => &item.attrs,
-        _ => &[],
-    };
-    is_for_tests(attributes)
-}
-
-fn contains(code: TokenStream, name: &str) -> bool {
-    code.into_iter().any(|token| match token {
-        TokenTree::Group(group) => contains(group.stream(), name),
-        TokenTree::Ident(ident) => ident == name,
-        _ => false,
-    })
 }

@@ -2,12 +2,12 @@
 
 use std::collections::BTreeSet;
 
+use proc_macro2::TokenStream;
 use quote::ToTokens;
-use syn::{Block, ImplItem, Item, Signature, TraitItem, Type};
 
-use super::definitions::is_test_code;
+use super::Code;
 use super::mentions::Mentions;
-use crate::module_tree::{Module, ParseFile};
+use crate::rust::items::Item;
 
 /// The functions of a library, without its tests.
 #[derive(Default)]
@@ -29,22 +29,17 @@ struct Function {
     name: String,
     /// The names in the return type.
     results: BTreeSet<String>,
-    body: Block,
+    body: TokenStream,
     /// Whether the starter has the same body, so that students do not write the function.
     is_provided: bool,
 }
 
 impl Library {
-    /// Reads the library whose root module is `root`.
-    pub(super) fn read(root: Option<Module>, parse_file: ParseFile<'_>) -> Self {
+    pub(super) fn read(code: &Code) -> Self {
         let mut library = Self::default();
-        let mut pending = Vec::from_iter(root);
-        while let Some(module) = pending.pop() {
-            for item in module.items.iter().filter(|item| !is_test_code(item)) {
-                match item {
-                    Item::Mod(declaration) => pending.extend(module.open(declaration, parse_file)),
-                    _ => library.add_item(&module.path, item),
-                }
+        for module in code.modules.iter().filter(|module| !module.is_test) {
+            for item in module.items.iter().filter(|item| !item.is_test) {
+                library.add_item(&module.path, item, None, &code.texts[&module.file]);
             }
         }
         library
@@ -52,10 +47,7 @@ impl Library {
 
     /// Marks the functions that have the same body in the `starter`.
     pub(super) fn mark_provided(&mut self, starter: &Self) {
-        let describe = |function: &Function| {
-            let body = function.body.to_token_stream();
-            (function.path(), body.to_string())
-        };
+        let describe = |function: &Function| (function.path(), function.body.to_string());
 
         let provided = BTreeSet::from_iter(starter.functions.iter().map(describe));
         for function in &mut self.functions {
@@ -63,58 +55,40 @@ impl Library {
         }
     }
 
-    fn add_item(&mut self, module: &str, item: &Item) {
-        match item {
-            Item::Fn(function) => self.add_function(module, None, &function.sig, &function.block),
-            Item::Impl(block) => {
-                if let Some((implemented, _)) = &block.trait_
-                    && names_in(implemented).contains("Iterator")
-                {
-                    self.iterators.insert(type_name(&block.self_ty));
+    /// Adds an `item` of the file `text`. `owner` is the type or the trait of a member.
+    fn add_item(&mut self, module: &str, item: &Item, owner: Option<&str>, text: &str) {
+        let name = item.name.clone();
+        match (item.keyword.as_str(), item.body.clone()) {
+            ("fn", Some(body)) => {
+                let signature =
+                    syn::parse_str::<syn::Signature>(&text[item.keyword_start..body.start]);
+                self.functions.push(Function {
+                    module: module.rsplit("::").next().unwrap_or_default().to_owned(),
+                    owner: owner.map(str::to_owned),
+                    name,
+                    results: signature
+                        .map(|it| names_in(it.output.to_token_stream()))
+                        .unwrap_or_default(),
+                    body: text[body].parse().unwrap_or_default(),
+                    is_provided: false,
+                });
+            }
+            ("impl" | "trait", _) => {
+                if item.trait_name.as_deref() == Some("Iterator") {
+                    self.iterators.extend(item.type_name.clone());
                 }
-
-                for member in &block.items {
-                    if let ImplItem::Fn(method) = member {
-                        let owner = type_name(&block.self_ty);
-                        self.add_function(module, Some(owner), &method.sig, &method.block);
-                    }
+                for member in &item.children {
+                    self.add_item(module, member, item.owner_name(), text);
                 }
             }
-            Item::Trait(definition) => {
-                for member in &definition.items {
-                    if let TraitItem::Fn(method) = member
-                        && let Some(body) = &method.default
-                    {
-                        let owner = definition.ident.to_string();
-                        self.add_function(module, Some(owner), &method.sig, body);
-                    }
-                }
+            ("type", _) if owner.is_none() => {
+                let meaning = text[item.name_bytes.end..item.bytes.end].parse();
+                self.aliases
+                    .push((name, names_in(meaning.unwrap_or_default())));
             }
-            Item::Type(alias) => {
-                let names = names_in(&alias.ty);
-                self.aliases.push((alias.ident.to_string(), names));
-            }
-            Item::Struct(definition) => self.types.extend([definition.ident.to_string()]),
-            Item::Enum(definition) => self.types.extend([definition.ident.to_string()]),
+            ("struct" | "enum", _) => self.types.extend([name]),
             _ => {}
         }
-    }
-
-    fn add_function(
-        &mut self,
-        module: &str,
-        owner: Option<String>,
-        signature: &Signature,
-        body: &Block,
-    ) {
-        self.functions.push(Function {
-            module: module.rsplit("::").next().unwrap_or_default().to_owned(),
-            owner,
-            name: signature.ident.to_string(),
-            results: names_in(&signature.output),
-            body: body.clone(),
-            is_provided: false,
-        });
     }
 
     /// Returns the students' functions that code with these `mentions` calls, such as
@@ -142,7 +116,7 @@ impl Library {
 
                 reached_types.extend(function.results.iter().cloned());
                 if function.is_provided {
-                    mentions.add(function.body.to_token_stream());
+                    mentions.add(function.body.clone());
                 } else {
                     called.insert(self.name_uniquely(function));
                 }
@@ -235,21 +209,8 @@ impl Function {
     }
 }
 
-/// Returns the name of a type without its module and its arguments: `Stack` for `&list::Stack<T>`.
-fn type_name(ty: &Type) -> String {
-    if let Type::Reference(reference) = ty {
-        return type_name(&reference.elem);
-    }
-    if let Type::Path(path) = ty
-        && let Some(last) = path.path.segments.last()
-    {
-        return last.ident.to_string();
-    }
-    ty.to_token_stream().to_string()
-}
-
-fn names_in(code: &impl ToTokens) -> BTreeSet<String> {
+fn names_in(code: TokenStream) -> BTreeSet<String> {
     let mut mentions = Mentions::default();
-    mentions.add(code.to_token_stream());
+    mentions.add(code);
     mentions.items
 }

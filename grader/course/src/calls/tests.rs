@@ -27,14 +27,8 @@ const LIBRARY: &str = "
 
 /// Returns the calls of the test at `path`, in a test program with the source `code`.
 fn calls(code: &str, path: &str) -> String {
-    let parse_file = |file: &str| {
-        let text = if file == "lib.rs" { LIBRARY } else { code };
-        Some(syn::parse_file(text).unwrap().items)
-    };
-    let library = Library::read(Module::root("lib.rs", &parse_file), &parse_file);
-
-    let root = Module::root("test.rs", &parse_file);
-    let definitions = Definitions::of_tests(root, &parse_file, true, BTreeSet::new());
+    let library = Library::read(&Code::of_file(LIBRARY));
+    let definitions = Definitions::read(&Code::of_file(code), true, BTreeSet::new());
     let calls = library.resolve(&definitions.follow_function(path));
     Vec::from_iter(calls).join(" ")
 }
@@ -77,10 +71,7 @@ fn operators_call_the_methods_of_objects_only() {
 
 #[test]
 fn a_provided_function_stands_for_the_functions_that_it_calls() {
-    let read = |text: &'static str| {
-        let parse_file = |_: &str| Some(syn::parse_file(text).unwrap().items);
-        Library::read(Module::root("lib.rs", &parse_file), &parse_file)
-    };
+    let read = |text| Library::read(&Code::of_file(text));
     let mut library = read(LIBRARY);
     library.mark_provided(&read("fn mean() { sum(values) / 2 } fn sum() { todo!() }"));
 

@@ -3,6 +3,7 @@
 use std::ops::Range;
 
 use super::cfg::{Cfg, is_test_attribute};
+use super::fields::{self, Field};
 use super::imports::{self, Import};
 use super::tokens::{AttributeStyle, Tokens, with_lexer};
 
@@ -19,19 +20,6 @@ pub(super) const TEST_NAMES: [&str; 2] = ["test", "tests"];
 /// The deepest nesting at which items are read. The limit bounds the recursion.
 const MAX_DEPTH: usize = 128;
 
-/// The keywords of the items whose brackets do not hold a list of items.
-const LEAVES: [&str; 9] = [
-    "const",
-    "enum",
-    "fn",
-    "macro_rules",
-    "static",
-    "struct",
-    "type",
-    "union",
-    "use",
-];
-
 /// One item of a module, an `impl`, a trait or a macro call. All positions are bytes of its file.
 #[derive(Debug, Clone, Default)]
 pub struct Item {
@@ -44,6 +32,8 @@ pub struct Item {
     pub keyword_start: usize,
     /// The name that the item defines. It is empty for `use` and `impl`, and `*` for a macro call.
     pub name: String,
+    /// The range of the name, if the item [has one](Self::has_name).
+    pub name_bytes: Range<usize>,
     /// A text that two versions of the item share, such as `fn double`, `impl Stack`,
     /// `impl From<u8> for Id` or `proptest!`.
     pub label: String,
@@ -51,7 +41,7 @@ pub struct Item {
     pub visibility: String,
     /// The first word of each attribute.
     pub attributes: Vec<String>,
-    /// The range of the item's braces, or of the brackets of a macro call.
+    /// The range of the item's braces, or of the brackets of a macro call or a tuple struct.
     pub body: Option<Range<usize>>,
     /// The items in the body of an `impl`, a trait or a macro call. [`read`] also lists the items
     /// of an inline module here.
@@ -60,6 +50,8 @@ pub struct Item {
     pub type_name: Option<String>,
     /// The name of the trait that the item declares or implements.
     pub trait_name: Option<String>,
+    /// The fields of a struct or a union, or the variants of an enum.
+    pub fields: Vec<Field>,
     /// The imports of a `use` item.
     pub imports: Vec<Import>,
     /// Whether the item exists only for tests, whatever is around it.
@@ -122,13 +114,15 @@ impl Item {
     pub(super) fn new(syntax: &ItemSyntax<'_>, cfg: &Cfg, depth: usize) -> Self {
         let tokens = syntax.tokens;
         let keyword = syntax.keyword();
+        let after_attributes = syntax.attributes.end;
         let mut item = Self {
             bytes: tokens.bytes_of(&(syntax.start..syntax.end)),
             keyword: keyword.to_owned(),
             keyword_start: tokens.bytes(syntax.keyword_at.min(syntax.end - 1)).start,
             name: syntax.name().to_owned(),
             label: syntax.label(),
-            visibility: syntax.visibility(),
+            visibility: tokens.compact(after_attributes..tokens.after_visibility(after_attributes)),
+            name_bytes: tokens.bytes(syntax.name_at().min(syntax.end - 1)),
             is_test: cfg.limits_to_tests(tokens, &syntax.attributes),
             defines_macros: keyword == "macro_rules",
             ..Self::default()
@@ -150,8 +144,12 @@ impl Item {
 
         if let Some(open) = syntax.body() {
             item.body = Some(tokens.bytes_of(&(open..tokens.after(open))));
-            if keyword != "mod" && !LEAVES.contains(&keyword) {
-                item.children = read_list(tokens, open + 1, cfg, depth + 1);
+            match keyword {
+                "const" | "fn" | "macro_rules" | "mod" | "static" | "type" | "use" => {}
+                "enum" | "struct" | "union" => {
+                    item.fields = fields::read(tokens, open, keyword == "enum")
+                }
+                _ => item.children = read_list(tokens, open + 1, cfg, depth + 1),
             }
         }
         item

@@ -337,6 +337,24 @@ impl Tokens {
         }
     }
 
+    /// Returns the index after the visibility at `at`, or `at` if there is none.
+    pub(super) fn after_visibility(&self, at: usize) -> usize {
+        if self.keyword(at) != Some("pub") {
+            return at;
+        }
+
+        let has_scope = self.group(at + 1).is_some()
+            && matches!(
+                self.keyword(at + 2),
+                Some("crate" | "in" | "self" | "super")
+            );
+        if has_scope {
+            self.after(at + 1)
+        } else {
+            at + 1
+        }
+    }
+
     /// Returns whether `at` is the end of a group or of the text.
     pub fn is_end(&self, at: usize) -> bool {
         matches!(self.kind(at), None | Some(Kind::Close(_)))

@@ -146,9 +146,7 @@ impl Reader<'_> {
         let mut exports_any = false;
         for item in items {
             // The compiler lists a raw identifier with its prefix.
-            let name = text[item.keyword_start + item.keyword.len()..].trim_start();
-            let prefix = if name.starts_with("r#") { "r#" } else { "" };
-            let path = join(module, &format!("{prefix}{}", item.name));
+            let path = join(module, &text[item.name_bytes.clone()]);
 
             let is_module = item.keyword == "mod";
             let mut has_exports = item.defines_macros;

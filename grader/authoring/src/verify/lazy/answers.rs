@@ -15,7 +15,7 @@ use super::literal;
 use super::program::{self, Limit, Program, Run};
 use super::solution::Solution;
 use super::types::Types;
-use crate::verify::outline::Output;
+use crate::verify::function_bodies::Output;
 use moulinette_course::cases::{Case, Status};
 use moulinette_course::checks;
 use moulinette_engine::grade::BuildStage;

@@ -38,23 +38,23 @@ impl<'t> ItemSyntax<'t> {
         self.tokens.word(self.keyword_at).unwrap_or_default()
     }
 
-    /// Returns the name that the item defines. It is empty for `use` and `impl`, and `*` for a
-    /// macro call.
-    pub(crate) fn name(&self) -> &'t str {
-        let tokens = self.tokens;
+    /// Returns the index of the name that the item defines, if it defines one.
+    pub(super) fn name_at(&self) -> usize {
         let next = self.keyword_at + 1;
-        let is_macro_call = tokens.punct(next, '!') || tokens.punct(next, ':');
+        match (self.keyword(), self.tokens.keyword(next)) {
+            ("macro_rules", _) | ("static", Some("mut" | "ref")) => next + 1,
+            _ => next,
+        }
+    }
 
-        let name = match self.keyword() {
-            "macro_rules" => tokens.word(next + 1),
-            "static" if matches!(tokens.keyword(next), Some("mut" | "ref")) => {
-                tokens.word(next + 1)
-            }
-            "impl" | "use" => None,
-            _ if is_macro_call => Some("*"),
-            _ => tokens.word(next),
-        };
-        name.unwrap_or_default()
+    /// Returns the [name](Item::name) of the item.
+    pub(crate) fn name(&self) -> &'t str {
+        let at = self.name_at();
+        match self.keyword() {
+            "impl" | "use" => "",
+            _ if self.tokens.punct(at, '!') || self.tokens.punct(at, ':') => "*",
+            _ => self.tokens.word(at).unwrap_or_default(),
+        }
     }
 
     /// Returns the index of the bracket that opens the item's [body](Item::body).
@@ -65,19 +65,9 @@ impl<'t> ItemSyntax<'t> {
             .take_while(|at| *at < self.end);
         let last = own.filter(|at| !tokens.punct(*at, ';')).last()?;
 
-        let has_arguments = self.name() == "*" && tokens.group(last).is_some();
+        let has_arguments =
+            (self.name() == "*" || self.keyword() == "struct") && tokens.group(last).is_some();
         (has_arguments || tokens.is_brace(last)).then_some(last)
-    }
-
-    pub(super) fn visibility(&self) -> String {
-        let start = self.attributes.end;
-        match (self.tokens.keyword(start), self.tokens.group(start + 1)) {
-            (Some("pub"), Some((Delimiter::Parenthesis, close))) => {
-                self.tokens.compact(start..close + 1)
-            }
-            (Some("pub"), _) => "pub".to_owned(),
-            _ => String::new(),
-        }
     }
 
     /// Returns the [label](Item::label) of any item but an `impl`.
