@@ -133,7 +133,7 @@ fn a_folder_of_crates_is_adopted_and_unfit_crates_are_left_out() {
         "week-2-lab: 2 tests (and 1 ignored); the starter does not compile",
         "allows = [\"unsafe\"]: week-2-lab\n",
         "alone: no solution",
-        "broken: the solution or its tests cannot be built",
+        "broken: cargo cannot build it either",
         "given: the starter would get full marks: it passes all the tests",
         "kernel: its cargo configuration builds it for `thumbv7em-none-eabi`",
         "-labsent",

@@ -173,7 +173,9 @@ fn tests_start_the_program_in_target() {
 
     // Without a loopback network, adoption cannot rule out that the skipped test needs one.
     let adopt = "new course course --starters starter --solutions solution --allow-host-loopback";
-    let summary = run(place.path(), adopt).expect(0).stdout;
+    let mut summary = run(place.path(), adopt).expect(3).stdout;
+    let with_skip = format!("{adopt} --skip lists/spec/unsupported");
+    summary += &run(place.path(), &with_skip).expect(0).stdout;
 
     for text in [
         "5 tests (and 1 skipped); the starter passes 0",
