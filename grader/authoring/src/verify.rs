@@ -236,7 +236,7 @@ pub async fn exercise(
 pub async fn find_leaks(grader: &Grader, package: &Package) -> Result<Vec<Problem>, RunError> {
     // Only the output of a build script needs the kit, which may take long to build.
     let mut outputs = None;
-    if package.exercise.generated {
+    if package.exercise.generated || !package.exercise.earlier.is_empty() {
         let label = format!("script outputs {:?}", package.exercise.may_publish);
         let read = cached::with_kit(grader, package, &label, async |context| {
             Ok(leaks::read_script_outputs(&context.kit, package))

@@ -264,16 +264,15 @@ pub(crate) type ScriptOutputs = Vec<(String, Vec<u8>)>;
 
 /// Reads the files that the reference's build script has generated, and that a handout would have.
 pub(crate) fn read_script_outputs(whole_kit: &ExerciseKit, package: &Package) -> ScriptOutputs {
-    let Some(out_dir) = &whole_kit.generated else {
-        return Vec::new();
-    };
+    let of_path_crates = whole_kit.rebuilt.iter().flat_map(|it| &it.generated);
+    let out_dirs = Vec::from_iter(of_path_crates.chain(&whole_kit.generated));
     let mut kit = whole_kit.clone();
     withhold_script_outputs(&mut kit, package);
 
     let mut outputs = Vec::new();
     for path in kit.digests.keys() {
         // The kit was checked against its digests when it was prepared.
-        if let Ok(inside) = path.strip_prefix(out_dir)
+        if let Some(inside) = out_dirs.iter().find_map(|it| path.strip_prefix(it).ok())
             && let Ok(bytes) = fs_err::read(path)
         {
             outputs.push((format!("OUT_DIR/{}", inside.display()), bytes));
