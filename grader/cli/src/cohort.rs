@@ -19,6 +19,7 @@ use moulinette_host::signals;
 use moulinette_model::advise;
 use moulinette_model::ids::ExerciseId;
 
+mod crates;
 mod display;
 mod engine;
 
@@ -54,11 +55,13 @@ pub struct CohortArgs {
     #[arg(long, value_name = "N")]
     seed: Option<u64>,
     /// Grade only part I of N; `moulinette merge` then writes the grades
-    #[arg(long, value_name = "I/N", conflicts_with_all = ["engine", "ExportArgs", "regrade", "remove", "reinstate"])]
+    #[arg(long, value_name = "I/N", conflicts_with_all = ["engine", "CrateArgs", "ExportArgs", "regrade", "remove", "reinstate"])]
     partition: Option<Partition>,
     /// Grade this student's uploads again, ignoring stored and cached results; can be repeated
     #[arg(long, value_name = "ID")]
     regrade: Vec<String>,
+    #[command(flatten)]
+    crates: crates::CrateArgs,
     #[command(flatten)]
     class_options: UpdateArgs,
     #[command(flatten)]
@@ -102,6 +105,8 @@ pub(super) fn run(args: &CohortArgs, common: &Common) -> Result<Exit, CliError> 
     // Lock the class directory. `update` holds the class with the changes made so far, and
     // `update.existing()` is `None` if the class is new.
     let mut update = args.class_options.begin(&args.output, common)?;
+
+    args.crates.decide(&mut update.class, common)?;
 
     // A class may have rubrics of its own, which replace those of the course. The empty list stands
     // for the classes to merge, which only the command `merge` has.
@@ -204,6 +209,7 @@ fn set_up_class(
 
     // Forget the results of the students that `--regrade` names, so that they are graded again.
     update.class.discard_results(&args.regrade)?;
+    update.class.discard_results_without_crates(catalog);
 
     // Apply `--remove`, `--reinstate` and `--lang`, and load the rubrics, the adjustments of marks
     // and the marks given by hand.

@@ -42,6 +42,7 @@ mod enrolment;
 mod entry;
 mod exercises;
 pub mod export;
+pub mod extra_crates;
 mod files;
 pub mod folder;
 mod found;

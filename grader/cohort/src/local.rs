@@ -152,7 +152,7 @@ impl Class {
     ///
     /// The gradings of an upload are numbered, and the number is part of the name of the results'
     /// file. With an unused number, the upload counts as not graded.
-    fn start_new_grading(&mut self, upload: &Upload) {
+    pub(crate) fn start_new_grading(&mut self, upload: &Upload) {
         // The first grading has the number 0 and may use the cache, so a regrade starts at 1.
         let mut number = self.state.regrades.get(&upload.key).copied().unwrap_or(1);
         loop {

@@ -50,6 +50,9 @@ pub struct ClassState {
     /// Whether the marks of work that lacks a completion are final.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub requires_completions: bool,
+    /// The names that the instructor has given to `--refuse-crate`.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub refused_crates: BTreeSet<String>,
     /// The LMS that uploads came from, if any.
     pub platform: Platform,
     /// Each student's mark, as calculated when this state was recorded; see [`Self::revision`].

@@ -23,7 +23,7 @@ pub enum Status {
     Excused,
     /// The checks are done, and hand marks are missing.
     Awaiting,
-    /// The upload has not been graded yet.
+    /// The upload has not been graded yet, or waits for a decision on an extra crate.
     Pending,
     /// The upload could not be graded, through no fault of the student.
     Failed,

@@ -68,6 +68,8 @@ pub struct Context {
     pub package: Arc<Package>,
     /// The exercise's part of the kit.
     pub kit: Arc<ExerciseKit>,
+    /// The same kit before general crates were added.
+    pub plain_kit: Arc<ExerciseKit>,
     /// The queue that jobs are submitted to.
     pub queue: Queue,
     /// The control program for checks. It is set when a control is first needed.
@@ -125,6 +127,7 @@ impl Context {
         Ok(Self {
             env: Arc::clone(env),
             package,
+            plain_kit: Arc::new(kit.clone()),
             kit: Arc::new(kit),
             queue: queue.clone(),
             control: Arc::default(),
@@ -179,6 +182,15 @@ impl Context {
         })
     }
 
+    /// Returns a copy of this context for compiling the reference, which the macros of extra crates
+    /// must not see.
+    pub(crate) fn for_reference(&self) -> Self {
+        Self {
+            kit: Arc::clone(&self.plain_kit),
+            ..self.clone()
+        }
+    }
+
     /// Returns a kit that has at least the `wanted` general crates.
     async fn find_or_build(&self, wanted: BTreeSet<GeneralCrate>) -> Result<ExerciseKit, KitError> {
         let find = {
@@ -221,6 +233,8 @@ impl Context {
             course: &self.env.course,
             exercise: &self.package.exercise,
             plain: &self.kit,
+            sandbox: self.sandbox(),
+            scratch: &self.env.scratch,
             wanted,
         }
     }

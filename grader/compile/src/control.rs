@@ -16,12 +16,13 @@ use moulinette_model::scope::Scope;
 
 impl Control for Context {
     fn compile(&self) -> Result<(), BuildError> {
+        let context = &self.for_reference();
         let workdir = Arc::new(self.build_dir()?);
         let builder = Builder {
             control: None,
-            ..self.builder(&workdir)
+            ..context.builder(&workdir)
         };
-        let built = build_known_code(self, &builder, &workdir);
+        let built = build_known_code(context, &builder, &workdir);
         let Err(BuildError::Checks { text, .. }) = &built else {
             return built;
         };

@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 use semver::VersionReq;
 
 use crate::kit::Library;
-use moulinette_model::crates::{GeneralCrate, Series};
+use moulinette_model::crates::{GeneralCrate, Series, may_be_imported_as};
 use moulinette_model::run_results::CompileError;
 use moulinette_submission::policy::Admitted;
 use moulinette_submission::sources::words;
@@ -20,28 +20,33 @@ const OTHER_TARGETS: [&str; 3] = ["benches/", "examples/", "tests/"];
 
 /// Returns the general crates that `admitted` needs besides the exercise's `own` crates, on the
 /// target `triple`.
-///
-/// A macro can hide the use of a crate, as in `#[serde(with = "hex")]`. A crate therefore also
-/// counts as used if the `errors` of an earlier build quote its name.
 pub(crate) fn choose(
     admitted: &Admitted,
     own: &[Library],
     triple: &str,
     errors: &[CompileError],
 ) -> BTreeSet<GeneralCrate> {
-    let exercise = admitted.exercise();
+    let offered = &admitted.exercise().general_crates;
+    let used = used_dependencies(admitted, triple, errors);
+    used.iter()
+        .filter_map(|it| find(it, offered, own))
+        .cloned()
+        .collect()
+}
 
-    let mut listed = Vec::new();
-    for dependency in admitted
-        .manifest()
-        .dependencies(triple, &exercise.cargo.cfg)
-    {
-        if let Some(general) = find(&dependency, &exercise.general_crates, own) {
-            listed.push((dependency.name, general));
-        }
-    }
+/// Returns the dependencies in the manifest of `admitted` that its code names.
+///
+/// A macro can hide the use of a crate, as in `#[serde(with = "hex")]`. A crate therefore also
+/// counts as used if the `errors` of an earlier build quote its name.
+pub fn used_dependencies<'a>(
+    admitted: &'a Admitted,
+    triple: &str,
+    errors: &[CompileError],
+) -> Vec<ActiveDependency<'a>> {
+    let options = &admitted.exercise().cargo.cfg;
+    let mut listed = admitted.manifest().dependencies(triple, options);
     if listed.is_empty() {
-        return BTreeSet::new();
+        return listed;
     }
 
     let mut used = with_lexer(|| {
@@ -58,8 +63,8 @@ pub(crate) fn choose(
         used.extend(quoted.flat_map(words).map(str::to_owned));
     }
 
-    listed.retain(|(name, _)| used.contains(name));
-    listed.into_iter().map(|(_, it)| it.clone()).collect()
+    listed.retain(|it| used.iter().any(|name| may_be_imported_as(&it.name, name)));
+    listed
 }
 
 /// Returns the crate among `offered` that serves `dependency` best, unless one of the exercise's

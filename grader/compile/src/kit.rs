@@ -261,6 +261,7 @@ impl Kit {
                 exercise: id,
                 config: &exercise.cargo,
                 toolchain,
+                confined: None,
             };
             let output = build.run(observer)?;
 

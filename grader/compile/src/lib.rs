@@ -23,7 +23,7 @@ pub mod control;
 pub mod crate_code;
 pub mod diagnostics;
 mod doctests;
-mod general_crates;
+pub mod general_crates;
 pub mod harness;
 pub mod includes;
 pub mod incremental;

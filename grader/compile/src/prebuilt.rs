@@ -118,6 +118,7 @@ fn build_once(
         return Ok(path);
     }
 
+    let context = &context.for_reference();
     let workdir = context.build_dir()?;
 
     // A program whose performance is measured is built without debug assertions.

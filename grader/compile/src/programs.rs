@@ -239,6 +239,7 @@ fn checks_are_valid(
         return Ok(false);
     }
 
+    let context = &context.for_reference();
     let workdir = Arc::new(context.build_dir()?);
 
     // `admit` applies the policy to the reference, as to a submission.

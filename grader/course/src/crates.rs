@@ -1,15 +1,15 @@
-//! Reads which crates a submission may use: the exercise's own crates, and the course's general
-//! crates.
+//! Reads which crates a submission may use: the exercise's own crates, the course's general
+//! crates, and the extra crates that students have asked for.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::Course;
-use crate::config::suggest;
 use crate::diagnostic::Diagnostic;
 use crate::manifest::CargoManifest;
 use crate::manifest::types::Dependency;
 use moulinette_model::crates::{GeneralCrate, Series};
 use moulinette_model::exercise::Exercise;
+use moulinette_model::ids::ExerciseId;
 
 /// The folder of the Cargo package whose dependencies are the general crates.
 pub const GENERAL_FOLDER: &str = "templates/general-crates";
@@ -17,8 +17,13 @@ pub const GENERAL_FOLDER: &str = "templates/general-crates";
 /// The manifest in [`GENERAL_FOLDER`].
 pub const GENERAL_MANIFEST: &str = "templates/general-crates/Cargo.toml";
 
-/// The entry of `excluded_crates` that stands for all general crates.
-const ALL: &str = "*";
+/// The folder of the extra crates of all exercises.
+pub const EXTRA_FOLDER: &str = "templates/extra-crates";
+
+/// Returns the folder with the manifest and the lockfile of the extra crates of an exercise.
+pub fn extra_folder(id: &ExerciseId) -> String {
+    format!("{EXTRA_FOLDER}/{id}")
+}
 
 /// Returns the general crates of `course`.
 ///
@@ -26,10 +31,13 @@ const ALL: &str = "*";
 ///
 /// Fails if their manifest is invalid, or if a crate is not a version from crates.io.
 pub fn general(course: &Course) -> Result<Vec<GeneralCrate>, Diagnostic> {
-    let invalid =
-        |message, remedy| Diagnostic::about(course.label(GENERAL_MANIFEST), message, remedy);
+    read(course, GENERAL_MANIFEST)
+}
 
-    let text = course.text(GENERAL_MANIFEST).unwrap_or_default();
+fn read(course: &Course, path: &str) -> Result<Vec<GeneralCrate>, Diagnostic> {
+    let invalid = |message, remedy| Diagnostic::about(course.label(path), message, remedy);
+
+    let text = course.text(path).unwrap_or_default();
     let manifest = CargoManifest::parse(&text)
         .map_err(|error| invalid(error.message().to_owned(), "correct the manifest"))?;
 
@@ -46,6 +54,8 @@ pub fn general(course: &Course) -> Result<Vec<GeneralCrate>, Diagnostic> {
             key: key.clone(),
             package: entry.package().unwrap_or(key).to_owned(),
             series,
+            features: entry.req_features().iter().cloned().collect(),
+            is_extra: path != GENERAL_MANIFEST,
             only_for: entry
                 .optional()
                 .then(|| features_that_enable(&manifest, key)),
@@ -68,15 +78,13 @@ fn features_that_enable(manifest: &CargoManifest, key: &str) -> Vec<String> {
     names
 }
 
-/// Returns the general crates that are offered to `exercise`, and that it does not exclude. Fails if
-/// an excluded name is not a general crate.
+/// Returns the general and extra crates that are offered to `exercise`, and that it does not exclude.
 pub(crate) fn general_for(
     course: &Course,
     exercise: &Exercise,
 ) -> Result<Vec<GeneralCrate>, Diagnostic> {
-    let all = general(course)?;
-
-    let mut offered = all.clone();
+    let extra_manifest = format!("{}/Cargo.toml", extra_folder(&exercise.id));
+    let mut offered = general(course)?;
     let id = exercise.id.to_string();
     offered.retain(|general| {
         general
@@ -85,20 +93,16 @@ pub(crate) fn general_for(
             .is_none_or(|ids| ids.contains(&id))
     });
 
-    for name in &exercise.excluded_crates {
-        if name == ALL {
-            offered.clear();
-        } else if all.iter().any(|general| general.is_version_of(name)) {
-            offered.retain(|general| !general.is_version_of(name));
-        } else {
-            let packages = all.iter().map(|general| &general.package);
-            return Err(Diagnostic::about(
-                course.label(&format!("exercises/{}/exercise.toml", exercise.id)),
-                format!("`{name}` of `excluded_crates` is not a package in `{GENERAL_MANIFEST}`"),
-                suggest(name, packages, "remove the name"),
-            ));
-        }
-    }
+    // A crate that the course has adopted since is no longer extra.
+    let mut extra = read(course, &extra_manifest)?;
+    extra.retain(|it| {
+        !offered
+            .iter()
+            .any(|general| general.is_version_of(&it.package))
+    });
+    offered.extend(extra);
+
+    offered.retain(|general| !exercise.excludes_crate(&general.package));
     Ok(offered)
 }
 
@@ -177,10 +181,6 @@ mod tests {
         let offered = general_for(&course, &exercise).unwrap();
         assert!(offered.iter().all(|it| it.package != "rand"));
         assert!(offered.iter().any(|it| it.package == "tokio"));
-
-        exercise.excluded_crates = vec!["tokyo".to_owned()];
-        let problem = general_for(&course, &exercise).unwrap_err();
-        assert!(problem.remedy.contains("`tokio`"), "{problem:?}");
     }
 
     #[test]

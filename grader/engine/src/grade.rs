@@ -23,6 +23,7 @@ use moulinette_submission::load::{Sources, Submission};
 
 mod build;
 mod caching;
+mod crate_requests;
 mod error;
 mod grading;
 pub mod listing;

@@ -7,6 +7,7 @@
 
 pub mod advice;
 pub mod cache;
+pub mod confined_cargo;
 mod exclusion;
 pub mod glibc;
 pub mod isolation;

@@ -1,9 +1,17 @@
-//! A course's general crates, and the choice between the versions of a crate.
+//! A course's general crates, the extra crates that students ask for, and the choice between the
+//! versions of a crate.
 
 use std::cmp::Reverse;
+use std::collections::BTreeSet;
 use std::fmt;
 
 use semver::{Op, Version, VersionReq};
+
+use crate::locale::msg;
+use crate::verdict::{Finding, FindingKind};
+
+/// The rule of the finding that records a [`CrateRequest`].
+const REQUEST_RULE: &str = "extra-crate";
 
 /// One version of a crate that the course offers to its exercises.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
@@ -16,12 +24,116 @@ pub struct GeneralCrate {
     pub series: Series,
     /// The IDs of the only exercises that get the crate, or `None` for all exercises.
     pub only_for: Option<Vec<String>>,
+    /// The features that the course enables.
+    pub features: BTreeSet<String>,
+    /// Whether a student has chosen the crate, and the instructor has only allowed it. Such an
+    /// *extra crate* is built in the sandbox.
+    pub is_extra: bool,
 }
 
 impl GeneralCrate {
     /// Returns whether this is a version of `package`. `-` and `_` count as equal.
     pub fn is_version_of(&self, package: &str) -> bool {
         self.package.replace('-', "_") == package.replace('-', "_")
+    }
+}
+
+/// Returns whether code may know the Cargo package `package` as `name`. Only the package itself
+/// can tell, but a library's name rarely differs more than `md5` from `md-5`, or `xml` from `xml-rs`.
+pub fn may_be_imported_as(package: &str, name: &str) -> bool {
+    let stem = package.trim_start_matches("rust_").trim_end_matches("_rs");
+    name == package || name == stem || name == stem.replace('_', "")
+}
+
+/// A crate that a submission needs and its exercise lacks. Written as `uuid@1+serde+v4`.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub struct CrateRequest {
+    /// The name of the Cargo package.
+    pub package: String,
+    /// A [`Series`] or [`Self::OTHER_SOURCE`]. Empty if any version will do.
+    pub version: String,
+    /// The features that the submission enables.
+    pub features: BTreeSet<String>,
+}
+
+impl CrateRequest {
+    /// The version of a crate from a path, a repository or another registry than crates.io.
+    pub const OTHER_SOURCE: &str = "other-source";
+
+    /// Reads a request from the form in which it is displayed.
+    pub fn parse(text: &str) -> Self {
+        let mut parts = text.split('+');
+        let name = parts.next().unwrap_or_default();
+        let (package, version) = name.split_once('@').unwrap_or((name, ""));
+        Self {
+            package: package.to_owned(),
+            version: version.to_owned(),
+            features: parts.map(str::to_owned).collect(),
+        }
+    }
+
+    /// Returns whether the student's names are safe to print in a command and to give to cargo.
+    pub fn has_plain_names(&self) -> bool {
+        const MAX_NAME_BYTES: usize = 64;
+        const MAX_FEATURES: usize = 64;
+
+        let is_plain = |name: &String| {
+            let is_allowed = |it: char| it.is_ascii_alphanumeric() || "-_.".contains(it);
+            (1..=MAX_NAME_BYTES).contains(&name.len())
+                && !name.starts_with('-')
+                && name.chars().all(is_allowed)
+        };
+        is_plain(&self.package)
+            && self.features.len() <= MAX_FEATURES
+            && self.features.iter().all(is_plain)
+    }
+
+    /// Returns whether the instructor's `name`, which may leave out the version and the features,
+    /// stands for this request.
+    pub fn is_named_by(&self, name: &str) -> bool {
+        let named = Self::parse(name);
+        let is_open = named.version.is_empty() || self.version.is_empty();
+        named.package == self.package
+            && (is_open || named.version == self.version)
+            && named.features.is_subset(&self.features)
+    }
+
+    /// Returns whether one of the `offered` crates has the requested version and features.
+    pub fn is_served_by(&self, offered: &[GeneralCrate]) -> bool {
+        offered.iter().any(|it| {
+            let has_version = self.version.is_empty() || self.version == it.series.to_string();
+            it.is_version_of(&self.package) && has_version && self.features.is_subset(&it.features)
+        })
+    }
+
+    /// Returns the finding that records this request, for the `line` of the student's manifest.
+    pub fn to_finding(&self, line: u32) -> Finding {
+        Finding {
+            kind: FindingKind::Files,
+            rule: REQUEST_RULE.to_owned(),
+            file: "Cargo.toml".to_owned(),
+            line,
+            column: 0,
+            message: msg!("files-extra-crate", name = self.to_string()),
+        }
+    }
+
+    /// Returns the request that `finding` records, if any.
+    pub fn from_finding(finding: &Finding) -> Option<Self> {
+        let name = finding.message.args.get("name")?;
+        (finding.rule == REQUEST_RULE).then(|| Self::parse(&name.text))
+    }
+}
+
+impl fmt::Display for CrateRequest {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.write_str(&self.package)?;
+        if !self.version.is_empty() {
+            write!(formatter, "@{}", self.version)?;
+        }
+        self.features
+            .iter()
+            .try_for_each(|feature| write!(formatter, "+{feature}"))
     }
 }
 
@@ -78,6 +190,25 @@ impl fmt::Display for Series {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_name_may_leave_out_the_version_and_the_features() {
+        let request = CrateRequest::parse("uuid@1+serde+v4");
+        for name in ["uuid", "uuid@1", "uuid@1+v4", &request.to_string()] {
+            assert!(request.is_named_by(name), "{name}");
+        }
+        for name in ["uuid7", "uuid@0.8", "uuid@1+v7"] {
+            assert!(!request.is_named_by(name), "{name}");
+        }
+    }
+
+    #[test]
+    fn a_name_that_a_shell_would_interpret_is_not_plain() {
+        assert!(CrateRequest::parse("md-5@0.10+std").has_plain_names());
+        for name in ["a b", "--help", "a@1+$HOME", ""] {
+            assert!(!CrateRequest::parse(name).has_plain_names(), "{name}");
+        }
+    }
 
     #[test]
     fn a_requirement_gets_the_newest_compatible_series_or_the_nearest() {

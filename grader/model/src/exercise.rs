@@ -37,11 +37,12 @@ pub struct Exercise {
     /// of the reference and of the starter.
     #[serde(default)]
     pub crates: Vec<String>,
-    /// The general crates of the course that this exercise does not offer, by the name of their
-    /// package. `"*"` excludes all. The exercise's own crates stay, each in its one version.
+    /// The crates that this exercise forbids, by the name of their package, whether they are general
+    /// crates or a student adds them. `"*"` forbids all. The exercise's own crates stay, each in its
+    /// one version.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub excluded_crates: Vec<String>,
-    /// The general crates of the course, without the excluded crates.
+    /// The general crates of the course and the extra crates of the exercise, unless excluded.
     #[serde(skip)]
     pub general_crates: Vec<GeneralCrate>,
     /// Whether the exercise's processes may talk to each other over loopback.
@@ -258,6 +259,12 @@ impl Exercise {
             earlier: Vec::new(),
             ..self.clone()
         }
+    }
+
+    /// Returns whether `excluded_crates` forbids the Cargo package `package`.
+    pub fn excludes_crate(&self, package: &str) -> bool {
+        let mut names = self.excluded_crates.iter();
+        names.any(|name| name == "*" || name.replace('-', "_") == package.replace('-', "_"))
     }
 
     /// Returns the name that the entry file has as a module, such as `crdt` for `src/crdt.rs`.

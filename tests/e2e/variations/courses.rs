@@ -20,6 +20,7 @@ mod course_text;
 mod crates;
 mod disk;
 mod doctests;
+mod extra_crates;
 mod general_crates;
 mod handouts;
 mod independence;

@@ -54,6 +54,10 @@ pub(super) fn write_exercise(
     let id = &package.exercise.id;
     let folder = format!("exercises/{id}");
     write_settings(out, course, package, &format!("{folder}/exercise.toml"))?;
+    let extra_crates = format!("{}/Cargo.toml", crates::extra_folder(id));
+    if course.bytes(&extra_crates).is_some() {
+        write_without_comments(out, course, &extra_crates)?;
+    }
     for tool in Tool::needed_by(package.lints()) {
         let path = format!("{folder}/{}", tool.settings_file());
         out.write_course_file(&path, lints::settings(course, id, tool))?;

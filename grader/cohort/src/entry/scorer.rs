@@ -175,6 +175,7 @@ impl<'a> Scorer<'a> {
         // `record` holds the stored results of the upload, and is `None` if the upload is not
         // graded yet.
         let record = self.class.record(upload)?;
+        let questions = self.class.ask_about_crates(record.as_ref());
 
         // `describe_unread` gives a reason if the stored upload lacks an exercise that was added to
         // the class later.
@@ -182,6 +183,10 @@ impl<'a> Scorer<'a> {
             Entry::unmarked(student, Status::Pending, reason)
         } else if let Some(reason) = record.as_ref().and_then(Record::failure) {
             Entry::unmarked(student, Status::Failed, reason)
+        } else if let Some(first) = questions.first() {
+            let mut waiting = Entry::unmarked(student, Status::Pending, first.text.clone());
+            waiting.row.attention = questions;
+            waiting
         } else if let Some(Record::Graded(grading)) = record {
             let (applied, attention) =
                 adjustments::select(self.class, &self.decisions, student, Some(number))?;

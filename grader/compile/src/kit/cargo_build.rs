@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, BufReader, Read};
 use std::path::{Path, PathBuf};
-use std::process::{ChildStdout, Command, Stdio};
+use std::process::{Command, Stdio};
 use std::{env, thread};
 
 use cargo_metadata::diagnostic::{Diagnostic, DiagnosticLevel};
@@ -15,6 +15,7 @@ use nix::unistd::Pid;
 use super::{JudgeBuild, KitError, PROFILE, cargo, first_error, judge_build, package_graph};
 use crate::instrumentation::{COMPILER_FLAGS, LINKER_FLAG};
 use moulinette_course::Course;
+use moulinette_host::confined_cargo::ConfinedCargo;
 use moulinette_host::scheduler;
 use moulinette_host::toolchain::Toolchain;
 use moulinette_model::cargo_config::CargoConfig;
@@ -53,6 +54,8 @@ pub(super) struct Build<'a> {
     pub(super) exercise: &'a ExerciseId,
     pub(super) config: &'a CargoConfig,
     pub(super) toolchain: &'a Toolchain,
+    /// The sandbox for a build with extra crates.
+    pub(super) confined: Option<&'a ConfinedCargo<'a>>,
 }
 
 /// The output of a build besides the exercise's own libraries.
@@ -92,13 +95,19 @@ pub(super) struct Artifacts {
 impl Build<'_> {
     /// Builds the workspace, and reports the progress to `observer`.
     pub(super) fn run(&self, observer: &dyn Observer) -> Result<Output, KitError> {
+        if let Some(confined) = self.confined {
+            confined.copy_dependencies(|| self.cargo())?;
+        }
         let metadata = self.metadata()?;
         observer.on(Event::KitStarted {
             exercise: self.exercise.clone(),
             packages: metadata.packages.len(),
         });
 
-        let artifacts = self.build(&metadata, observer)?;
+        let artifacts = match self.confined {
+            Some(confined) => self.build_confined(confined, &metadata, observer)?,
+            None => self.build(&metadata, observer)?,
+        };
         Ok(Output {
             metadata,
             artifacts,
@@ -205,6 +214,53 @@ impl Build<'_> {
         Ok(artifacts)
     }
 
+    /// Like [`Self::build`], in the sandbox.
+    fn build_confined(
+        &self,
+        confined: &ConfinedCargo<'_>,
+        metadata: &Metadata,
+        observer: &dyn Observer,
+    ) -> Result<Artifacts, KitError> {
+        self.empty_unused_crates(metadata)?;
+
+        let outcome = confined.run(&self.build_command(metadata))?;
+        let (mut artifacts, first_error) = self.read_messages(&*outcome.stdout, metadata, observer);
+        if !outcome.termination.success() {
+            let end = format!("cargo {} in the sandbox", outcome.termination);
+            let log = [outcome.stderr, end.into_bytes()].concat();
+            return Err(self.failed(&log, first_error.as_ref()));
+        }
+
+        let libraries = artifacts.libraries.values_mut();
+        for path in libraries.chain(artifacts.metadata_files.values_mut()) {
+            *path = confined.take_over(path)?;
+        }
+        Ok(artifacts)
+    }
+
+    /// Empties the files of the course's path crates that this build does not use, since they may
+    /// hold solutions. Cargo may still read their manifests.
+    fn empty_unused_crates(&self, metadata: &Metadata) -> Result<(), KitError> {
+        let (used, unused): (Vec<_>, Vec<_>) = self.course.path_crates().partition(|folder| {
+            let manifest = self.workspace.join(folder).join("Cargo.toml");
+            metadata
+                .packages
+                .iter()
+                .any(|it| it.manifest_path == manifest)
+        });
+        if let Some(folder) = used.iter().find(|it| it.starts_with("reference/")) {
+            return Err(KitError::NeedsReference((*folder).to_owned()));
+        }
+
+        for (path, _) in unused.iter().flat_map(|folder| self.course.below(folder)) {
+            let is_used = used.iter().any(|it| Path::new(path).starts_with(it));
+            if !is_used && !path.ends_with("/Cargo.toml") {
+                fs_err::write(self.workspace.join(path), "")?;
+            }
+        }
+        Ok(())
+    }
+
     /// Returns the `cargo build` command for the crates that submissions and tests may use. The
     /// command also builds the judge if the exercise has a judge, and otherwise the reference if
     /// the workspace contains the reference.
@@ -218,7 +274,9 @@ impl Build<'_> {
         let id = self.exercise;
         command.args(["-p", &format!("{id}-allowed")]);
         command.args(["-p", &format!("{id}-dev")]);
-        if self.has_judge {
+        if self.has_judge && self.confined.is_some() {
+            command.args(["-p", &judge_build::protocol_package(id)]);
+        } else if self.has_judge {
             command.args(["-p", &format!("{id}-checks")]);
             command.args(["-p", &judge_build::protocol_package(id)]);
             command.args(judge_build::proptest_args(metadata));
@@ -236,7 +294,8 @@ impl Build<'_> {
 
         // In a quick build of the judge, only the packages whose speed can change a verdict stay
         // optimised.
-        if self.has_judge && self.judge_build == JudgeBuild::Unoptimised {
+        if self.has_judge && self.confined.is_none() && self.judge_build == JudgeBuild::Unoptimised
+        {
             let optimised = self.always_optimised(metadata);
             command.args(judge_build::unoptimised_args(metadata, &optimised));
         }
@@ -263,7 +322,7 @@ impl Build<'_> {
     /// first error if there was any.
     fn read_messages(
         &self,
-        stdout: ChildStdout,
+        stdout: impl Read,
         metadata: &Metadata,
         observer: &dyn Observer,
     ) -> (Artifacts, Option<Diagnostic>) {

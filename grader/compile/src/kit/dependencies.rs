@@ -5,7 +5,7 @@
 use toml::Table;
 
 use moulinette_course::Course;
-use moulinette_course::crates::GENERAL_FOLDER;
+use moulinette_course::crates::{GENERAL_FOLDER, extra_folder};
 use moulinette_course::file_path::join;
 use moulinette_course::manifest::{Dependency, DependencyKind, Manifest, table_at};
 use moulinette_course::portable_manifest::PortableManifest;
@@ -47,25 +47,26 @@ pub(super) fn allowed(course: &Course, exercise: &Exercise) -> Manifest {
     allowed
 }
 
-/// Returns a manifest that depends on these general `crates` of the course.
+/// Returns a manifest that depends on these general or extra `crates` of `exercise`.
 pub(super) fn general<'c>(
     course: &Course,
+    exercise: &Exercise,
     crates: impl IntoIterator<Item = &'c GeneralCrate>,
 ) -> Manifest {
-    let keys: Vec<&str> = crates.into_iter().map(|it| it.key.as_str()).collect();
-    let all = course.manifest_in(GENERAL_FOLDER);
+    let general = course.manifest_in(GENERAL_FOLDER);
+    let extra = course.manifest_in(&extra_folder(&exercise.id));
 
     let mut manifest = Manifest::default();
-    for dependency in all.dependencies_of(DependencyKind::Normal) {
-        if keys.contains(&dependency.name) {
-            add(&mut manifest, &dependency, GENERAL_FOLDER);
-        }
-    }
-
-    // Cargo would not build an optional crate.
-    for (_, entry) in manifest.section("dependencies").iter_mut() {
-        if let Some(details) = entry.as_table_mut() {
-            details.remove("optional");
+    for offered in crates {
+        let source = if offered.is_extra { &extra } else { &general };
+        let listed = source.dependencies_of(DependencyKind::Normal);
+        if let Some(dependency) = listed.iter().find(|it| it.name == offered.key) {
+            // Cargo would not build an optional crate.
+            let mut entry = dependency.to_table();
+            entry.remove("optional");
+            manifest
+                .section("dependencies")
+                .insert(offered.key.clone(), entry.into());
         }
     }
     manifest

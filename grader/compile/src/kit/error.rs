@@ -72,6 +72,11 @@ pub enum KitError {
         /// The cause.
         source: Box<Self>,
     },
+    /// A build of extra crates would have to read the reference in this folder.
+    #[error(
+        "the exercise's own crates depend on `{0}`, which an extra crate must not read; if you trust the crate, list it in `templates/general-crates/Cargo.toml`"
+    )]
+    NeedsReference(String),
     /// Cargo chose a version of a general crate that is incompatible with the offered version.
     #[error(
         "cargo did not choose version {} of `{}`; write one version, and no range, in `templates/general-crates/Cargo.toml`",

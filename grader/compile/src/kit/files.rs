@@ -111,7 +111,7 @@ pub struct Library {
     pub name: String,
     /// The name of the crate's Cargo package, with `_` in place of `-`.
     #[serde(default)]
-    pub(crate) package: String,
+    pub package: String,
     /// Whether the course takes the crate from another source than crates.io, such as a path.
     #[serde(default)]
     pub(crate) has_own_source: bool,
@@ -127,6 +127,12 @@ pub struct Library {
 }
 
 impl Library {
+    /// Returns the name that the package gives its library, from a path such as `libmd5-1a2b.rlib`.
+    pub(crate) fn crate_name(&self) -> Option<&str> {
+        let (stem, _) = self.path.file_name()?.to_str()?.split_once('-')?;
+        stem.strip_prefix("lib")
+    }
+
     /// Returns whether this library is a build of `general`.
     pub(crate) fn is_build_of(&self, general: &GeneralCrate) -> bool {
         general.is_version_of(&self.package) && general.series == Series::of(&self.version)

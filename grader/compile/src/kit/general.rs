@@ -8,16 +8,22 @@
 //! crates are compiled. All sets thus agree on the libraries that they share: cargo compiles a crate
 //! once, and a larger set gives the same verdicts as a smaller set. A finished set never changes,
 //! because other graders may be reading its files.
+//!
+//! A set with an extra crate is built in the sandbox. It shares no file with other builds, and serves
+//! only the submissions that use an extra crate.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 use fs_err as fs;
+use sandbox::Sandbox;
 
 use super::{ExerciseKit, Kit, KitError};
-use super::{add_harness, cargo_build, collect, file_error, repair, workspace};
+use super::{add_harness, cargo, cargo_build, collect, file_error, repair, workspace};
 use moulinette_course::Course;
+use moulinette_course::crates::extra_folder;
 use moulinette_host::cache;
+use moulinette_host::confined_cargo::ConfinedCargo;
 use moulinette_host::toolchain::Toolchain;
 use moulinette_model::crates::GeneralCrate;
 use moulinette_model::exercise::Exercise;
@@ -29,9 +35,51 @@ pub(crate) struct GeneralRequest<'a> {
     pub(crate) exercise: &'a Exercise,
     pub(crate) plain: &'a ExerciseKit,
     pub(crate) wanted: &'a BTreeSet<GeneralCrate>,
+    pub(crate) sandbox: &'a dyn Sandbox,
+    /// The parent of all working directories.
+    pub(crate) scratch: &'a Path,
 }
 
 impl Kit {
+    /// Downloads the extra crates of `exercise`, and returns their lockfile. Builds nothing.
+    pub fn lock_extra_crates(
+        &self,
+        course: &Course,
+        exercise: &Exercise,
+        toolchain: &Toolchain,
+    ) -> Result<String, KitError> {
+        let scratch = tempfile::tempdir()?;
+        let folder = scratch.path().join("workspace");
+        let all = exercise.general_crates.iter().cloned().collect();
+        self.write_workspaces(&folder, course, exercise, &all)?;
+
+        let fetch = cargo::command(&folder, toolchain, &[])
+            .arg("fetch")
+            .output();
+        let output = fetch.map_err(KitError::NoCargo)?;
+        if !output.status.success() {
+            let exercise = exercise.id.clone();
+            let log = cargo::end_of_log(&output.stderr);
+            return Err(KitError::Build { exercise, log });
+        }
+        Ok(fs::read_to_string(folder.join("Cargo.lock"))?)
+    }
+
+    /// Writes the workspace of a set into `folder`, and the runtime beside it.
+    fn write_workspaces(
+        &self,
+        folder: &Path,
+        course: &Course,
+        exercise: &Exercise,
+        wanted: &BTreeSet<GeneralCrate>,
+    ) -> Result<(), KitError> {
+        let runtime = self.runtime_name();
+        if course.has_judge(&exercise.id) {
+            workspace::write_runtime(&folder.with_file_name(&runtime), course)?;
+        }
+        workspace::write_exercise(folder, &runtime, course, exercise, wanted)
+    }
+
     /// Returns the kit for `request`, if an intact set has all the wanted crates. Writes nothing.
     pub(crate) fn find_general(&self, request: &GeneralRequest<'_>) -> Option<ExerciseKit> {
         let mut sets = self.stored_sets(request).into_values();
@@ -85,15 +133,25 @@ impl Kit {
             exercise,
             plain,
             wanted,
+            sandbox,
+            scratch,
         } = *request;
         let id = &exercise.id;
 
-        let folder = self.folder(course, id).with_extension("general");
-        workspace::write_exercise(&folder, &self.runtime_name(), course, exercise, wanted)?;
+        let mut folder = self.folder(course, id).with_extension("general");
+        let mut target = self.target(course, id).directory;
+        let mut confined = None;
+        if wanted.iter().any(|it| it.is_extra) {
+            let cargo = confined.insert(ConfinedCargo::new(scratch, sandbox, toolchain)?);
+            folder = cargo.workspace();
+            target = cargo.target();
+        }
+        self.write_workspaces(&folder, course, exercise, wanted)?;
 
         let build = cargo_build::Build {
             workspace: &folder,
-            target: &self.target(course, id).directory,
+            target: &target,
+            confined: confined.as_ref(),
             libraries,
             product: cargo_build::Product::GeneralCrates,
             generated: None,
@@ -142,7 +200,16 @@ impl Kit {
 
     fn sets_folder(&self, request: &GeneralRequest<'_>) -> PathBuf {
         let workspace = self.folder(request.course, &request.exercise.id);
-        workspace.with_extension("sets")
+        let mut folder = workspace.with_extension("sets");
+
+        // The kit's key leaves the extra crates out, so that allowing one affects no other work.
+        if request.wanted.iter().any(|it| it.is_extra) {
+            let digest = request
+                .course
+                .digest(&[&extra_folder(&request.exercise.id)]);
+            folder.push(format!("extra-{:.16}", digest.to_hex()));
+        }
+        folder
     }
 }
 

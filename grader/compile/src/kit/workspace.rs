@@ -12,6 +12,7 @@ use toml::Table;
 use super::dependencies;
 use super::{KitError, ManifestError, PROFILE, file_error, judge_build, runtime};
 use moulinette_course::catalog::Package;
+use moulinette_course::crates::extra_folder;
 use moulinette_course::manifest::{self, Manifest, table_at};
 use moulinette_course::{Course, cargo_config};
 use moulinette_host::cache;
@@ -45,7 +46,8 @@ pub(super) fn write_runtime(root: &Path, course: &Course) -> Result<(), KitError
 /// runner and judge crates.
 ///
 /// If general crates are `wanted`, the library `wanted` depends on these crates, and the program
-/// `offered` on all the general crates of the exercise.
+/// `offered` on all the general crates of the exercise. Extra crates are offered only if one of them
+/// is wanted, and the workspace then has neither the judge nor the reference.
 pub(super) fn write_exercise(
     root: &Path,
     runtime: &str,
@@ -56,26 +58,32 @@ pub(super) fn write_exercise(
     let id = &exercise.id;
     let checks = format!("exercises/{id}");
     let reference = format!("reference/{id}");
+    let protocol = judge_build::protocol_folder(id);
+    let is_confined = wanted.iter().any(|it| it.is_extra);
+
     let mut members = vec!["allowed", "dev"];
     if !wanted.is_empty() {
         members.extend(["offered", "wanted"]);
     }
     if course.has_judge(id) {
-        members.push(&checks);
+        members.push(if is_confined { &protocol } else { &checks });
     }
 
     // A judge links the reference. With the setting `generated`, the reference has a build script
     // whose output submissions need.
-    if course.has_judge(id) || exercise.generated {
+    if !is_confined && (course.has_judge(id) || exercise.generated) {
         members.push(&reference);
     }
     let root_manifest = workspace_manifest(course, &members, &format!("../{runtime}/"))?;
     write_root(root, root_manifest, course, exercise, &members)?;
+    if is_confined && let Some(lock) = course.bytes(&format!("{}/Cargo.lock", extra_folder(id))) {
+        write(&root.join("Cargo.lock"), lock)?;
+    }
 
     // The protocol gets a Cargo package of its own, so that it can be optimised even if the judge
     // is not.
     if course.has_judge(id) {
-        separate_protocol(root, course, id)?;
+        separate_protocol(root, course, id, is_confined)?;
     }
 
     let allowed = dependencies::allowed(course, exercise);
@@ -84,8 +92,12 @@ pub(super) fn write_exercise(
     write_empty_package(root, id, "dev", "lib.rs", dev)?;
 
     if !wanted.is_empty() {
-        let offered = dependencies::general(course, &exercise.general_crates);
-        let wanted = dependencies::general(course, wanted);
+        let offered = exercise
+            .general_crates
+            .iter()
+            .filter(|it| is_confined || !it.is_extra);
+        let offered = dependencies::general(course, exercise, offered);
+        let wanted = dependencies::general(course, exercise, wanted);
         write_empty_package(root, id, "offered", "main.rs", offered)?;
         write_empty_package(root, id, "wanted", "lib.rs", wanted)?;
     }
@@ -94,7 +106,12 @@ pub(super) fn write_exercise(
 
 /// Moves the protocol of exercise `id` into a Cargo package of its own, in the workspace at `root`.
 /// The protocol can then be optimised even if the judge is not; see [`judge_build`].
-fn separate_protocol(root: &Path, course: &Course, id: &ExerciseId) -> Result<(), KitError> {
+fn separate_protocol(
+    root: &Path,
+    course: &Course,
+    id: &ExerciseId,
+    is_confined: bool,
+) -> Result<(), KitError> {
     let checks = format!("exercises/{id}");
     let protocol = judge_build::protocol_folder(id);
 
@@ -103,7 +120,9 @@ fn separate_protocol(root: &Path, course: &Course, id: &ExerciseId) -> Result<()
     // that version's protocol.
     for (path, bytes) in course.below(&checks) {
         let copy = path.replacen(&checks, &protocol, 1);
-        overwrite(&root.join(copy), bytes)?;
+        if !is_confined || path.starts_with(&format!("{checks}/protocol")) {
+            overwrite(&root.join(copy), bytes)?;
+        }
     }
 
     let mut combined = course.manifest_in(&checks);

@@ -11,7 +11,7 @@ use super::manifest_settings::find_prebuilt;
 use crate::diagnostics::Message;
 use crate::kit::{ExerciseKit, Library};
 use moulinette_course::manifest::BUILD_SCRIPT;
-use moulinette_model::crates::Series;
+use moulinette_model::crates::{Series, may_be_imported_as};
 use moulinette_model::run_results::CompileError;
 use moulinette_model::text::plain;
 use moulinette_submission::policy::Admitted;
@@ -215,7 +215,9 @@ fn quoted(text: &str) -> impl Iterator<Item = &str> {
 
 /// Returns whether `code` is a path that starts at the crate `name`.
 fn starts_at(code: &str, name: &str) -> bool {
-    code.split("::").find(|segment| !segment.is_empty()) == Some(name)
+    code.split("::")
+        .find(|segment| !segment.is_empty())
+        .is_some_and(|first| may_be_imported_as(name, first))
 }
 
 /// Returns whether the error is that the crate `name` cannot be found.

@@ -123,8 +123,11 @@ impl Builder<'_> {
         // Add the crates that the manifest lists, each under the name that it has there.
         for dependency in manifest.dependencies(self.toolchain.host(), &self.suite.cargo.cfg) {
             if let Some(library) = find_prebuilt(&dependency, self.kit) {
+                // Unless the manifest renames a crate, the name of its library counts.
+                let is_renamed = dependency.name != library.package;
+                let own_name = library.crate_name().filter(|_| !is_renamed);
                 libraries.push(Library {
-                    name: dependency.name,
+                    name: own_name.map_or(dependency.name, str::to_owned),
                     ..library.clone()
                 });
             }

@@ -5,7 +5,7 @@
 use sandbox::Termination;
 use tokio::sync::OnceCell;
 
-use super::Grader;
+use super::{Grader, crate_requests};
 use crate::run::{self, RunError, RunOptions};
 use moulinette_compile::context::Context;
 use moulinette_compile::incremental::Incremental;
@@ -146,7 +146,7 @@ impl<'a> BuildStage<'a> {
         let mut crates = plain.choose_crates(&admitted, &[]);
         loop {
             let context = plain.with_crates(&crates).await?;
-            let built = Self::compile_in(&context, admitted.clone(), mode).await?;
+            let mut built = Self::compile_in(&context, admitted.clone(), mode).await?;
             let errors = list_errors(&built);
             if errors.is_empty() {
                 return Ok(built);
@@ -155,6 +155,12 @@ impl<'a> BuildStage<'a> {
             // The errors may show that a macro uses a further general crate.
             let needed = plain.choose_crates(&admitted, &errors);
             if needed.is_subset(&crates) {
+                let requests = crate_requests::find(plain, &admitted, &errors);
+                match &mut built {
+                    Ok(build) => build.programs.findings.extend(requests),
+                    Err(RunResults::BuildFailed { findings, .. }) => findings.extend(requests),
+                    Err(_) => {}
+                }
                 return Ok(built);
             }
             crates.extend(needed);

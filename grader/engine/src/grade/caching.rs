@@ -8,6 +8,7 @@ use super::{Grader, Request};
 use crate::run::RunError;
 use crate::run::result_cache::Key;
 use moulinette_course::catalog::Package;
+use moulinette_course::crates::extra_folder;
 use moulinette_host::isolation;
 use moulinette_host::scheduler::Queue;
 use moulinette_model::progress::Event;
@@ -43,10 +44,18 @@ impl Grader {
             sources.to_mut().complete(&package.exercise);
         }
 
+        let extra_folder = extra_folder(&package.exercise.id);
+        let extra_crates = self.env.course.digest(&[&extra_folder]).to_hex();
         let kit_key = self.env.kit.key();
         Key::new(
             sources.digest(),
-            &[&package.key, kit_key, self.env.engine_digest, &settings],
+            &[
+                &package.key,
+                kit_key,
+                &extra_crates,
+                self.env.engine_digest,
+                &settings,
+            ],
         )
     }
 

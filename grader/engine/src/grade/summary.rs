@@ -18,11 +18,12 @@ use moulinette_model::run_results::RunResults;
 use moulinette_submission::load::Submission;
 
 /// The folders and files of a course that can affect a mark.
-const GRADED_PARTS: [&str; 7] = [
+const GRADED_PARTS: [&str; 8] = [
     "exercises",
     "reference",
     "rubrics",
     moulinette_course::crates::GENERAL_FOLDER,
+    moulinette_course::crates::EXTRA_FOLDER,
     "grader",
     "Cargo.lock",
     "Cargo.toml",

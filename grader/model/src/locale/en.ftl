@@ -734,6 +734,7 @@ files-ambiguous-program = `{ $name }` may be your version of `{ $path }`, or ano
 files-ambiguous-file = `{ $name }` could be any of { $paths }; submit it inside its folders
 files-repeated-file = `{ $name }` and `{ $other }` differ, and both would be `{ $path }`; submit only one
 files-no-known-file = the starter has no file named like { $names }; give each file the name and the folder of the one that it replaces: { $paths }
+files-extra-crate = the course does not offer the crate `{ $name }`; code that needs the crate earns points only if your instructor allows it
 files-unknown-file = `{ $name }` was not graded: the starter has no such file, and no module declares it
 signature-own-type = `{ $item }` gives the tests `{ $found }` instead of `{ $expected }`, so your own type decides their comparisons; keep the signature that the course gives
 policy-other-line = { $finding } (also on line { $lines })

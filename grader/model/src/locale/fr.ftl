@@ -740,6 +740,7 @@ files-ambiguous-program = `{ $name }` peut être votre version de `{ $path }`, o
 files-ambiguous-file = `{ $name }` peut être l'un de ces fichiers : { $paths } ; rendez-le dans ses dossiers
 files-repeated-file = `{ $name }` et `{ $other }` diffèrent, et seraient tous deux `{ $path }` ; n'en rendez qu'un
 files-no-known-file = le code de départ n'a aucun fichier nommé comme { $names } ; donnez à chaque fichier le nom et le dossier de celui qu'il remplace : { $paths }
+files-extra-crate = le cours ne propose pas la crate `{ $name }`. Le code qui en a besoin ne rapporte des points que si votre enseignant l'autorise
 files-unknown-file = `{ $name }` n'a pas été noté : le code de départ n'a pas ce fichier, et aucun module ne le déclare
 signature-own-type = `{ $item }` donne aux tests `{ $found }` au lieu de `{ $expected }`, si bien que votre propre type décide de leurs comparaisons ; gardez la signature que donne le cours
 policy-other-line = { $finding } (voir aussi ligne { $lines })

@@ -1,0 +1,212 @@
+//! The crates that students add. A folder of the test stands in for crates.io.
+
+use std::fs;
+use std::net::TcpListener;
+
+use super::adoption::assert_has;
+use super::{Example, MANIFEST, course};
+use crate::support::{Outcome, command, finish};
+
+const ANSWER: &str = "pub fn answer() -> u8 { 42 }\n";
+const TEST: &str = "#[test] fn answers() { assert_eq!(lists::answer(), 42); }";
+
+/// Code that panics if it can reach anything private. It changes nothing outside the test's folder.
+const PROBE: &str = r#"
+fn probe() {
+    assert!(std::fs::write("$ROOT/written", "").is_err(), "wrote a file");
+    assert!(std::fs::read("$ROOT/course/reference/lists/src/lib.rs").is_err(), "read the course");
+    assert!(std::net::TcpStream::connect("$ADDRESS").is_err(), "used the network");
+    assert!(std::env::vars().all(|(_, value)| value != "example-token"), "saw a token");
+}
+fn search(path: &std::path::Path) {
+    let text = std::fs::read_to_string(path).unwrap_or_default();
+    assert!(!text.contains(&"private remark".to_uppercase()), "read {path:?}");
+    for entry in std::fs::read_dir(path).into_iter().flatten().flatten() { search(&entry.path()) }
+}"#;
+
+const BUILD_SCRIPT: &str = r#"fn main() {
+    probe();
+    let build = std::path::Path::new("../..");
+    assert!(build.join("workspace/Cargo.toml").exists());
+    search(build);
+    println!("cargo:rustc-env=ANSWER=42");
+}"#;
+
+const MACRO: &str = r#"#[proc_macro]
+pub fn answer(_: proc_macro::TokenStream) -> proc_macro::TokenStream {
+    probe();
+    env!("ANSWER").parse().unwrap()
+}"#;
+
+fn example(settings: &str) -> Example {
+    let example = course(settings, &[("src/lib.rs", ANSWER), ("tests/all.rs", TEST)]);
+    let root = example.path().display();
+    let reference = format!("{ANSWER}// PRIVATE REMARK {root}");
+    let config =
+        format!("source.crates-io.replace-with = 'own'\nsource.own.directory = '{root}/registry'");
+    example.write(
+        "",
+        &[
+            ("course/reference/lists/src/lib.rs", &reference),
+            ("cargo/config.toml", &config),
+        ],
+    );
+    example
+}
+
+fn publish(example: &Example, name: &str, version: &str, settings: &str, library: &str) {
+    let manifest = format!(
+        "package = {{ name = '{name}', version = '{version}', edition = '2021' }}\n{settings}"
+    );
+    let files = [
+        ("Cargo.toml", &*manifest),
+        ("src/lib.rs", library),
+        (".cargo-checksum.json", r#"{"files":{}}"#),
+    ];
+    example.write(&format!("registry/{name}-{version}"), &files);
+}
+
+fn upload(example: &Example, student: &str, dependency: &str, answer: &str) {
+    let manifest = format!("{MANIFEST}[dependencies]\n{dependency}");
+    let library = ANSWER.replace("42", answer);
+    example.write(
+        &format!("uploads/{student}/lists"),
+        &[("Cargo.toml", &manifest), ("src/lib.rs", &library)],
+    );
+}
+
+/// Grades the class, on a host whose cargo is the program `cargo`.
+fn grade_class(example: &Example, options: &str, cargo: &str) -> Outcome {
+    let mut program = command();
+    program.current_dir(example.path());
+    program
+        .env("CARGO", cargo)
+        .env("CARGO_HOME", example.path().join("cargo"));
+    for name in ["MOULINETTE_MOODLE_TOKEN", "CARGO_REGISTRY_TOKEN"] {
+        program.env(name, "example-token");
+    }
+    program.args(["cohort", "uploads", "--output=class", "--course=course"]);
+    program.args(options.split_whitespace());
+    finish(program)
+}
+
+#[test]
+fn marks_wait_until_each_crate_is_allowed_or_refused() {
+    let example = example("excluded_crates = ['banned']");
+    let library = "pub const N: u8 = 42; #[cfg(feature = \"more\")] pub const M: u8 = 42;";
+    let settings = "lib.name = 'sums'\nfeatures.more = []";
+    publish(&example, "sums-rs", "1.0.0", settings, library);
+    publish(&example, "broken", "1.0.0", "", "not Rust");
+    upload(&example, "ada", "sums-rs = '1'", "sums::N");
+    upload(&example, "bob", "broken = '1'", "broken::N");
+    upload(&example, "cy", "unused = '1'", "42");
+    upload(&example, "di", "banned = '1'", "banned::N");
+    upload(
+        &example,
+        "ed",
+        "own.git = 'https://example.org/own'",
+        "own::N",
+    );
+
+    // Without cargo, nothing can be fetched or built.
+    let report = grade_class(&example, "", "/nonexistent").stdout;
+    assert_has(
+        &report,
+        &[
+            "2 of 5 students have a grade: mean 50.0",
+            "pending: ada",
+            "--allow-crate sums-rs@1",
+        ],
+    );
+
+    for (name, reason) in [
+        ("own", "no upload waits"),
+        ("unused", "no upload waits"),
+        ("broken", "were not allowed"),
+    ] {
+        let outcome = grade_class(&example, &format!("--allow-crate {name}"), "cargo");
+        assert_has(&outcome.stderr, &[reason]);
+    }
+    assert!(
+        !example
+            .path()
+            .join("course/templates/extra-crates")
+            .exists()
+    );
+
+    let options = "--allow-crate sums-rs --refuse-crate broken@1 --refuse-crate own";
+    let report = grade_class(&example, options, "cargo").expect(0).stdout;
+    assert_has(&report, &["5 of 5 students have a grade: mean 40.0"]);
+    let results = fs::read_dir(example.path().join("class/results")).unwrap();
+    assert_eq!(results.count(), 6, "only one upload is graded again");
+
+    // Later work needs no cargo, but a further feature is a new question.
+    upload(&example, "flo", "sums-rs = '1.0'", "sums::N");
+    upload(
+        &example,
+        "gus",
+        "sums-rs = { version = '1', features = ['more'] }",
+        "sums::M",
+    );
+    let report = grade_class(&example, options, "/nonexistent").stdout;
+    assert_has(
+        &report,
+        &["6 of 7 students have a grade: mean 50.0", "sums-rs@1+more"],
+    );
+
+    // The lockfile keeps a newer release out.
+    publish(&example, "sums-rs", "1.1.0", settings, "");
+    let report = grade_class(&example, options, "cargo").expect(0).stdout;
+    assert_has(&report, &["7 of 7 students have a grade: mean 57.1"]);
+}
+
+#[test]
+fn build_script_and_macro_reach_no_network_reference_or_token() {
+    let example = example("");
+    let server = TcpListener::bind("127.0.0.1:0").unwrap();
+    let probe = PROBE
+        .replace("$ROOT", example.path().to_str().unwrap())
+        .replace("$ADDRESS", &server.local_addr().unwrap().to_string());
+    publish(
+        &example,
+        "probe",
+        "1.0.0",
+        "lib.proc-macro = true",
+        &format!("{MACRO}{probe}"),
+    );
+    example.write(
+        "registry/probe-1.0.0",
+        &[("build.rs", &format!("{BUILD_SCRIPT}{probe}"))],
+    );
+    upload(&example, "ada", "probe = '1'", "probe::answer!()");
+
+    // The workspace of a kit has a copy of each path crate, even if the kit does not need it.
+    let manifest = format!("{MANIFEST}[build-dependencies]\nprivate.path = '../../crates/private'");
+    example.write(
+        "course",
+        &[
+            ("reference/lists/Cargo.toml", &manifest),
+            (
+                "crates/private/Cargo.toml",
+                &MANIFEST.replace("lists", "private"),
+            ),
+            ("crates/private/src/lib.rs", "// PRIVATE REMARK"),
+        ],
+    );
+
+    assert_has(
+        &grade_class(&example, "", "cargo").stdout,
+        &["pending: ada"],
+    );
+    let allowed = grade_class(&example, "--allow-crate probe", "cargo");
+    assert_has(&allowed.expect(0).stdout, &["mean 100.0"]);
+    assert!(!example.path().join("written").exists());
+
+    // A general crate is trusted, which shows that the probe notices a missing sandbox.
+    example.write(
+        "course/templates/general-crates",
+        &[("Cargo.toml", "dependencies.probe = '1'")],
+    );
+    grade_class(&example, "", "cargo");
+    assert!(example.path().join("written").exists());
+}
