@@ -194,9 +194,9 @@ impl<'e> Search<'e> {
         if plain.beats(&start, self.experiment.subject) {
             start = plain.clone();
         }
-        let is_tried =
-            |index: usize, body| functions[index].is_answer(body) || plain.solution[&index] == body;
-        let best = self.climb(start, is_tried).await?;
+
+        // An answer of one function can change which body is best for another function.
+        let best = self.climb(start, |_, _| true).await?;
         let by_mark = self.experiment.subject.compare(&best.passes, &plain.passes);
         Ok(if by_mark.is_gt() { best } else { plain })
     }
