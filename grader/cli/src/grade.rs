@@ -89,6 +89,7 @@ pub(super) fn run(args: &GradeArgs, common: &Common) -> Result<Exit, CliError> {
     let request = args.request();
     let course = session::course(common)?;
     let mut catalog = selection::catalog(&course, &request.exercises, common)?;
+    refuse_folder_of_other_exercise(args, &course)?;
 
     // Leave out the tests that are not released at the submission time. `unreleased` is a note that
     // says so, if any tests were left out.
@@ -173,6 +174,31 @@ impl GradeArgs {
                 .and_then(|limit| Instant::now().checked_add(limit)),
         }
     }
+}
+
+/// Fails if the folder of one exercise is followed by another exercise. `grade ex00 ex01` reads like
+/// a list of exercises, but would mark the code of ex00 as ex01. `-e` still allows that, for a folder
+/// with the wrong name.
+fn refuse_folder_of_other_exercise(args: &GradeArgs, course: &Course) -> Result<(), CliError> {
+    let folder = args.dir.canonicalize().unwrap_or_default();
+    let known = course.entries("exercises");
+    let Some(own) = known.iter().find(|id| folder.ends_with(id.as_str())) else {
+        return Ok(());
+    };
+
+    for id in &args.exercises.positional {
+        let is_in_folder = id.as_str() == own.as_str() || folder.join(id.as_str()).is_dir();
+        if !is_in_folder {
+            let parent = folder.parent().unwrap_or(&folder);
+            return Err(CliError::Usage(format!(
+                "`{}` is the folder of {own}, not of {id}\n\
+                 Give the student's folder first, as in `{}`. If the folder does hold {id}, use `-e {id}`.",
+                args.dir.display(),
+                advise!("grade {} {} {}", parent.display(), own, id)
+            )));
+        }
+    }
+    Ok(())
 }
 
 /// Fails if the submission seems to hold the work of several students.

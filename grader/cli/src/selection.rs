@@ -18,7 +18,7 @@ use moulinette_model::message::Message;
 pub struct Named {
     /// The exercises [default: all]
     #[arg(value_name = "EXERCISES")]
-    positional: Vec<ExerciseId>,
+    pub(super) positional: Vec<ExerciseId>,
     /// Another way to name an exercise; can be repeated
     #[arg(long = "exercise", short = 'e', value_name = "ID")]
     options: Vec<ExerciseId>,

@@ -117,6 +117,21 @@ fn reading_commands_use_the_current_course_and_grading_commands_stop() {
 }
 
 #[test]
+fn the_folder_of_one_exercise_is_not_marked_as_another() {
+    let site = Site::new();
+    site.write("work/ex00/src/lib.rs", "pub struct VectorClock;");
+
+    for (folder, command) in [
+        ("work", "grade ex00 ex01"),
+        ("work", "grade ex00/ ex01 ex02"),
+        ("work/ex00", "grade . ex01"),
+    ] {
+        let outcome = run(&site.path(folder), command).expect(2);
+        assert_contains(&outcome.stderr, "is the folder of ex00, not of ex01");
+    }
+}
+
+#[test]
 fn a_class_keeps_its_course_inside_another_course() {
     let site = new_course();
     copy(&site.path("work"), &site.path("all/ada"));
