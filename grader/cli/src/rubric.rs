@@ -7,7 +7,7 @@ use clap::Subcommand;
 use super::{CliError, Common, Exit, output, selection, session};
 use crate::schema::{self, Kind};
 use moulinette_course::catalog::{Catalog, Package};
-use moulinette_course::config;
+use moulinette_course::{Course, config};
 use moulinette_model::advise;
 use moulinette_model::exact::Exact;
 use moulinette_model::ids::{CheckId, ExerciseId};
@@ -42,6 +42,10 @@ pub(super) fn run(action: &RubricAction, common: &Common) -> Result<Exit, CliErr
     let text = match action {
         RubricAction::Export { dir, exercises } => export(dir, &exercises.ids(), common)?,
         RubricAction::Check { dir } => {
+            if let Some(dir) = dir {
+                require_folder_of_rubrics(dir)?;
+            }
+
             let rubrics = dir.clone().or_else(|| common.rubrics.clone());
             check::run(&Common {
                 rubrics,
@@ -52,6 +56,23 @@ pub(super) fn run(action: &RubricAction, common: &Common) -> Result<Exit, CliErr
     };
     output::print(&text)?;
     Ok(Exit::Done)
+}
+
+/// Fails if the argument of `rubric check` is a whole course, or is not a folder.
+fn require_folder_of_rubrics(dir: &Path) -> Result<(), CliError> {
+    let path = dir.display();
+    if Course::is_in(dir) {
+        return Err(CliError::Usage(format!(
+            "`{path}` is a course, not a folder of rubrics; give it as `--course {path}`"
+        )));
+    }
+    if !dir.is_dir() {
+        return Err(CliError::Usage(format!(
+            "`{path}` is not a folder of rubrics; give the folder of your edited copies, \
+             or no argument to check the course's rubrics"
+        )));
+    }
+    Ok(())
 }
 
 /// Describes the rubric of each selected exercise, then the pass mark.

@@ -132,6 +132,20 @@ fn the_folder_of_one_exercise_is_not_marked_as_another() {
 }
 
 #[test]
+fn rubric_check_says_what_to_give_in_place_of_a_wrong_argument() {
+    let site = new_course();
+
+    for (argument, advice) in [
+        (".", "`--course .`"),
+        ("example", "or no argument"),
+        ("rubrics/example.toml", "or no argument"),
+    ] {
+        let outcome = run(&site.path("course"), &format!("rubric check {argument}")).expect(2);
+        assert_contains(&outcome.stderr, advice);
+    }
+}
+
+#[test]
 fn a_class_keeps_its_course_inside_another_course() {
     let site = new_course();
     copy(&site.path("work"), &site.path("all/ada"));
