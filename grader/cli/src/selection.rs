@@ -10,18 +10,23 @@ use moulinette_course::listing::Listing;
 use moulinette_course::{Course, Origin};
 use moulinette_engine::grade::listing;
 use moulinette_model::advise;
-use moulinette_model::ids::ExerciseId;
+use moulinette_model::ids::{ExerciseId, IdError};
 use moulinette_model::message::Message;
 
 /// The exercises of a command that takes them as arguments. `-e` works too, as in other commands.
 #[derive(Debug, Args)]
 pub struct Named {
     /// The exercises [default: all]
-    #[arg(value_name = "EXERCISES")]
+    #[arg(value_name = "EXERCISES", value_parser = parse_exercise)]
     pub(super) positional: Vec<ExerciseId>,
     /// Another way to name an exercise; can be repeated
     #[arg(long = "exercise", short = 'e', value_name = "ID")]
     options: Vec<ExerciseId>,
+}
+
+/// Parses an ID. An exercise is often a folder too, which a shell completes with a slash.
+fn parse_exercise(text: &str) -> Result<ExerciseId, IdError> {
+    text.trim_end_matches('/').parse()
 }
 
 impl Named {

@@ -81,9 +81,9 @@ struct Progress<'a> {
     finished: Finished<'a>,
     /// The exercise whose grading started last.
     shown: ExerciseId,
-    /// Whether to go on when an exercise turns out to be finished. After a save, the student stays
-    /// with the exercise.
-    skips_finished: bool,
+    /// Whether `watch` has chosen the exercise, and so goes on if the exercise is finished. After a
+    /// save, the student stays with the exercise.
+    is_seeking_unfinished: bool,
 }
 
 impl<'a> Watch<'a> {
@@ -172,7 +172,7 @@ impl<'a> Watch<'a> {
             due: [first.clone()].into(),
             finished,
             shown: first,
-            skips_finished: true,
+            is_seeking_unfinished: true,
             current: initial.clone(),
             initial,
             watched: BTreeMap::new(),
@@ -299,11 +299,11 @@ impl Progress<'_> {
     /// Replaces the queue with the next unfinished exercise, if there is one.
     fn go_to_next(&mut self) {
         self.due = VecDeque::from_iter(self.finished.next(&self.current, Some(&self.shown)));
-        self.skips_finished = true;
+        self.is_seeking_unfinished = true;
     }
 
     fn skip_if_finished(&mut self) {
-        if self.skips_finished && self.finished.ids.contains(&self.shown) {
+        if self.is_seeking_unfinished && self.finished.ids.contains(&self.shown) {
             self.go_to_next();
         }
     }
@@ -312,10 +312,10 @@ impl Progress<'_> {
     /// at the front of the queue of exercises to grade.
     fn switch_to(&mut self, saved: Submission, catalog: &Catalog) {
         // The student has not edited the queued exercise, whose results would bury those of the save.
-        if self.skips_finished {
+        if self.is_seeking_unfinished {
             self.due.clear();
         }
-        self.skips_finished = false;
+        self.is_seeking_unfinished = false;
 
         // In reverse, so that exercises which change together are graded in the catalog's order.
         for id in catalog.packages.keys().rev() {

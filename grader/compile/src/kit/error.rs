@@ -82,7 +82,7 @@ pub enum KitError {
         "cargo did not choose version {} of `{}`; write one version, and no range, in `templates/general-crates/Cargo.toml`",
         .0.series, .0.package
     )]
-    OtherVersion(GeneralCrate),
+    OtherVersion(Box<GeneralCrate>),
     /// Code that is compiled in advance needs a crate that students write.
     #[error(
         "`{package}` needs the student's code inside a procedural macro, a build script, a protocol or a patched crate, which cannot be graded; move the code that it needs to a crate that students do not edit"

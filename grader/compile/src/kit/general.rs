@@ -172,7 +172,7 @@ impl Kit {
 
         // A range such as `>=0.8` lets cargo choose another version than students were told.
         if let Some(missing) = wanted.iter().find(|it| !set.has_general(it)) {
-            return Err(KitError::OtherVersion(missing.clone()));
+            return Err(KitError::OtherVersion(Box::new(missing.clone())));
         }
 
         add_harness(&mut set, libraries, toolchain)?;

@@ -79,5 +79,9 @@ fn has_main_copy(folder: &Path, copies: &[Folder]) -> bool {
             qualities.push(label.quality);
         }
     }
-    qualities == [Match::Prefix] || qualities.iter().any(|it| *it <= Match::OtherCase)
+
+    // `ex00-clock` alone is a student's crate, but `ex00-ada` beside `ex00-bob` is a class.
+    let has_lone_prefixed_name = qualities == [Match::Prefix];
+    let has_id_as_name = qualities.iter().any(|it| *it <= Match::OtherCase);
+    has_id_as_name || has_lone_prefixed_name
 }

@@ -123,7 +123,7 @@ fn the_folder_of_one_exercise_is_not_marked_as_another() {
 
     for (folder, command) in [
         ("work", "grade ex00 ex01"),
-        ("work", "grade ex00/ ex01 ex02"),
+        ("work", "grade ex00/ ex01/ ex02"),
         ("work/ex00", "grade . ex01"),
     ] {
         let outcome = run(&site.path(folder), command).expect(2);
