@@ -13,9 +13,11 @@ use moulinette_course::rust::items;
 mod closures;
 mod definitions;
 mod split;
+mod stubs;
 
 pub use definitions::Definition;
 pub use split::{Fragment, FragmentKind};
+pub use stubs::find_stub_lines;
 
 /// The parts of one file. All lists are in source order, and all ranges are bytes of the file.
 #[derive(Debug, Default)]

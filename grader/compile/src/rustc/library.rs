@@ -3,7 +3,7 @@
 //! The *policy* is the set of rules on what a submission may use. A *finding* is a remark about its
 //! files, such as a violation of the policy or a compiler warning.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 use sandbox::{Job, Termination};
@@ -18,6 +18,7 @@ use moulinette_model::exercise::Module;
 use moulinette_model::locale::msg;
 use moulinette_model::run_results::{CompileError, RunResults};
 use moulinette_model::verdict::{Finding, FindingKind};
+use moulinette_submission::fragments::find_stub_lines;
 use moulinette_submission::modules;
 use moulinette_submission::policy::{Admitted, rules};
 use moulinette_submission::sources::Sources;
@@ -274,6 +275,7 @@ impl Builder<'_> {
                 Compilation::record(admitted, &job, (root, entry), Purpose::Code, own_files)?;
             crates.compilations.extend(record);
 
+            self.remove_messages_about_stubs(&mut messages, admitted, root);
             findings.extend(diagnostics::findings(&messages, root));
             return Ok(Ok(findings));
         }
@@ -336,6 +338,32 @@ impl Builder<'_> {
         };
         let mut errors = remaining.iter().filter(|message| message.is_error());
         Ok(!errors.any(|error| line_of(error) == line_of(first_error)))
+    }
+
+    /// Removes the `messages` about functions that are only `todo!()`. Their penalties would reward
+    /// a student for deleting such a function. `root` is the folder with the submission's files.
+    fn remove_messages_about_stubs(
+        &self,
+        messages: &mut Vec<Message>,
+        admitted: &Admitted,
+        root: &Path,
+    ) {
+        let cfg = self.cfg_of(admitted);
+        let mut lines_by_file: BTreeMap<String, BTreeSet<usize>> = BTreeMap::new();
+
+        messages.retain(|message| {
+            let Some((file, line, _)) = diagnostics::own_location(message, root) else {
+                return true;
+            };
+            let Some(text) = admitted.sources().files.get(&file) else {
+                return true;
+            };
+
+            let stub_lines = lines_by_file
+                .entry(file)
+                .or_insert_with(|| find_stub_lines(text, &cfg));
+            !stub_lines.contains(&(line as usize))
+        });
     }
 
     /// Returns the policy's findings for one compiled crate. If the compiler's `messages` report

@@ -1,6 +1,6 @@
 //! A fault costs only the checks that meet the fault.
 
-use super::course;
+use super::{RUBRIC, course};
 use crate::support::{Watcher, command};
 
 const TESTS: &str = r#"
@@ -36,6 +36,23 @@ fn a_missing_or_broken_program_fails_exactly_the_tests_that_need_it() {
             assert_eq!(verdict, "not_compiled", "{detail}");
             assert!(detail.contains(cause), "{detail}");
         }
+    }
+}
+
+#[test]
+fn a_stub_costs_no_more_than_a_deleted_function() {
+    let solved = "//! Lists.\n/// Solved.\npub fn a() {}\n";
+    let reference = format!("{solved}pub fn b(_: u8) {{}}");
+    let tests = "#[test] fn a() { lists::a() }\n#[test] fn b() { lists::b(1) }";
+    let example = course("", &[("src/lib.rs", &reference), ("tests/a.rs", tests)]);
+
+    let penalties = "warning = { each = 1, cap = 9 }\nmissing_docs = { each = 1, cap = 9 }";
+    let rubric = format!("{RUBRIC}[penalties]\n{penalties}");
+    example.write("course", &[("rubrics/lists.toml", &rubric)]);
+
+    for unsolved in ["", "pub fn b(unused: u8) { todo!() }"] {
+        let graded = example.submit(&[("src/lib.rs", &format!("{solved}{unsolved}"))]);
+        assert_eq!(graded.0["mark"], 50.0, "{unsolved}");
     }
 }
 
