@@ -203,19 +203,30 @@ pub fn disallow(settings: &str, paths: &[String]) -> String {
     table.to_string()
 }
 
-/// Returns the paths that the clippy.toml `settings` lists for clippy's lint `name`. Returns `None`
-/// if that lint is not among the [`DISALLOWING_LINTS`].
-pub fn listed_paths(settings: &str, name: &str) -> Option<Vec<String>> {
-    let name = clippy_name(name);
-    if !DISALLOWING_LINTS.contains(&name.as_str()) {
-        return None;
-    }
+/// An entry of a list of disallowed items in clippy.toml.
+pub struct ListedPath {
+    /// The path of the item, such as `std::mem::swap`.
+    pub path: String,
+    /// Whether the entry has `allow-invalid = true`, which says that the item need not exist.
+    pub may_be_invalid: bool,
+}
 
+/// Returns the entries that the clippy.toml `settings` lists for `name`, which is one of the
+/// [`DISALLOWING_LINTS`].
+pub fn listed_paths(settings: &str, name: &str) -> Vec<ListedPath> {
     let table: Table = settings.parse().unwrap_or_default();
     let list = table.get(&name.replace('_', "-")).and_then(Value::as_array);
-    let entries = list.into_iter().flatten();
-    let paths = entries.filter_map(|entry| entry.get("path").unwrap_or(entry).as_str());
-    Some(paths.map(str::to_owned).collect())
+
+    let mut paths = Vec::new();
+    for entry in list.into_iter().flatten() {
+        if let Some(path) = entry.get("path").unwrap_or(entry).as_str() {
+            paths.push(ListedPath {
+                path: path.to_owned(),
+                may_be_invalid: entry.get("allow-invalid").and_then(Value::as_bool) == Some(true),
+            });
+        }
+    }
+    paths
 }
 
 /// Replaces a leading `crate::` in a forbidden `path` with `crate_name`, since clippy needs the

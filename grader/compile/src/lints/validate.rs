@@ -77,7 +77,7 @@ impl Linter<'_> {
             problems.extend(self.validate_clippy_settings()?);
             problems.extend(self.validate_paths()?);
             for lint in self.lints {
-                problems.extend(self.validate_disallowed(lint)?);
+                problems.extend(self.validate_disallowed(lint, &names)?);
             }
         }
         if tools.contains(&Tool::Rustfmt) {
@@ -235,28 +235,53 @@ impl Linter<'_> {
         Ok(problems)
     }
 
-    /// Returns the problems of a `lint` that forbids the items of a list in `clippy.toml`, by
-    /// naming a lint such as `disallowed_methods`.
-    fn validate_disallowed(&self, lint: &Lint) -> Result<Vec<Diagnostic>, BuildError> {
-        let mut problems = Vec::new();
-        for (index, name) in lint.clippy.iter().enumerate() {
-            let Some(paths) = lints::listed_paths(&self.settings(Tool::Clippy), name) else {
-                continue;
-            };
-            let key = format!("clippy.{index}");
+    /// Returns the problems of the lists in `clippy.toml` that `lint` enforces. It enforces a list
+    /// by naming a lint such as `disallowed_methods`, or a group such as `all`.
+    fn validate_disallowed(
+        &self,
+        lint: &Lint,
+        names: &Names,
+    ) -> Result<Vec<Diagnostic>, BuildError> {
+        let selected = names.selected_by(lint);
+        let settings = self.settings(Tool::Clippy);
 
-            if paths.is_empty() {
+        let mut problems = Vec::new();
+        for name in DISALLOWING_LINTS {
+            if !selected.contains(name) {
+                continue;
+            }
+
+            let mut listed = lints::listed_paths(&settings, name);
+            let is_named = lint.clippy.iter().any(|it| lints::clippy_name(it) == name);
+            if is_named && listed.is_empty() {
                 let message = format!("`{name}` can find nothing without a list in clippy.toml");
                 let remedy = "list the items in the key `forbid` of a lint";
-                problems.push(self.setting(lint).problem(&key, &message, remedy));
+                problems.push(self.setting(lint).problem("clippy", &message, remedy));
             }
+
+            listed.retain(|entry| !entry.may_be_invalid);
+            let paths = Vec::from_iter(listed.into_iter().map(|entry| entry.path));
             for (path, reason) in self.find_unusable(paths)? {
-                let (message, remedy) = reason.describe(&path, self.builder.exercise.as_str());
-                let message = format!("in clippy.toml, {message}");
-                problems.push(self.setting(lint).problem(&key, &message, &remedy));
+                problems.push(self.describe_listed(&path, reason));
             }
         }
         Ok(problems)
+    }
+
+    /// Returns the problem that a `path` in `clippy.toml` cannot be forbidden for this `reason`.
+    fn describe_listed(&self, path: &str, reason: Unusable) -> Diagnostic {
+        let id = self.builder.exercise;
+        let (message, mut remedy) = reason.describe(path, id.as_str());
+        if reason == Unusable::Unknown {
+            remedy += "; if only other exercises have the item, set `allow-invalid = true` for it";
+        }
+
+        let start = self.settings(Tool::Clippy).find(path);
+        let bytes = start.map(|start| start..start + path.len());
+        let course = &self.context.env.course;
+        let mut problem = lints::problem_in_settings(course, id, Tool::Clippy, bytes, message);
+        problem.remedy = remedy;
+        problem
     }
 
     /// Returns the absolute `paths` that cannot be forbidden, each with the reason.

@@ -405,6 +405,24 @@ fn names_of_nothing_are_errors_of_the_course() {
 }
 
 #[test]
+fn bans_in_the_settings_of_clippy_must_match_something() {
+    let Some(course) = with_lints("lint = [{ id = 'a', clippy = ['all'] }]") else {
+        return;
+    };
+    let settings = "disallowed-methods = [
+        'slice::sorte',
+        { path = 'absent::item', allow-invalid = true },
+    ]";
+    course.write("course", &[("clippy.toml", settings)]);
+
+    let errors = course.run("rubric check").expect(3).stderr;
+
+    assert!(errors.contains("`slice::sorte` names no"), "{errors}");
+    assert!(errors.contains("course/clippy.toml:2:"), "{errors}");
+    assert!(!errors.contains("`absent::item`"), "{errors}");
+}
+
+#[test]
 fn verify_requires_the_reference_to_pass_its_lints() {
     let accepted = "[accepted_warnings]\n'lazy-work/full-marks' = 'There is only one test.'";
     let Some(course) = with_lints(&format!("{LINTS}\n{accepted}")) else {
