@@ -17,20 +17,36 @@ pub(super) enum Unusable {
     Trait,
     /// Clippy finds `a.mul(b)`, but not `a * b`.
     Operator,
+    /// `clippy.toml` has the path in the list for another kind of item.
+    WrongList,
 }
 
 impl Unusable {
     /// Returns the reason why `path` cannot be forbidden, if there is one. `warnings` has clippy's
-    /// message for each of its lists of disallowed items in which the path is out of place.
-    pub(super) fn of(path: &str, warnings: &[String]) -> Option<Self> {
+    /// message for each of its lists of disallowed items in which the path is out of place. `list`
+    /// is the lint whose list has the path, or `None` if all lists have the path.
+    pub(super) fn of(path: &str, list: Option<&str>, warnings: &[String]) -> Option<Self> {
         let is_a = |kind: &str| warnings.iter().any(|text| text.ends_with(kind));
         // A derive macro that is also accepted as a type has a trait of the same name.
         let is_derivable = is_a("a derive macro") && warnings.len() == 1;
+        let is_trait = is_a("a trait") || is_derivable;
+
+        let expects = |kind: &str| warnings.iter().any(|text| text.starts_with(kind));
+        let is_in_wrong_list = match list {
+            Some("disallowed_methods") => expects("expected a function"),
+            Some("disallowed_types") => expects("expected a type"),
+            Some("disallowed_macros") => expects("expected a macro"),
+            _ => false,
+        };
+        // In the list of macros, `std::clone::Clone` forbids `#[derive(Clone)]`.
+        let is_listed_macro = list == Some("disallowed_macros") && !is_in_wrong_list;
 
         if warnings.len() == DISALLOWING_LINTS.len() || is_a("an associated type") {
             Some(Self::Unknown)
-        } else if is_a("a trait") || is_derivable {
+        } else if is_trait && !is_listed_macro {
             Some(Self::Trait)
+        } else if is_in_wrong_list {
+            Some(Self::WrongList)
         } else {
             is_operator(path).then_some(Self::Operator)
         }
@@ -48,6 +64,12 @@ impl Unusable {
             Self::Trait => (
                 format!("`{path}` is a trait, and calls of its methods would not be found"),
                 format!("list each method, as `{path}::METHOD`; operators cannot be forbidden"),
+            ),
+            Self::WrongList => (
+                format!("`{path}` is in the list for another kind of item, and would not be found"),
+                "put functions into `disallowed-methods`, types into `disallowed-types`, and \
+                 macros into `disallowed-macros`"
+                    .to_owned(),
             ),
             Self::Operator => (
                 format!("Rust calls `{path}` implicitly, and such calls would not be found"),
@@ -76,7 +98,26 @@ fn is_operator(path: &str) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use super::is_operator;
+    use super::{Unusable, is_operator};
+
+    #[test]
+    fn a_path_must_be_in_the_list_for_its_kind() {
+        let (methods, macros) = (Some("disallowed_methods"), Some("disallowed_macros"));
+
+        let warnings = ["function", "type"].map(|kind| format!("expected a {kind}, found a macro"));
+        assert_eq!(
+            Unusable::of("std::println", methods, &warnings),
+            Some(Unusable::WrongList)
+        );
+        assert_eq!(Unusable::of("std::println", macros, &warnings), None);
+
+        let warnings = ["expected a function, found a trait".to_owned()];
+        assert_eq!(Unusable::of("std::clone::Clone", macros, &warnings), None);
+        assert_eq!(
+            Unusable::of("std::clone::Clone", None, &warnings),
+            Some(Unusable::Trait)
+        );
+    }
 
     #[test]
     fn operators_are_told_from_ordinary_methods() {

@@ -219,7 +219,7 @@ impl Linter<'_> {
 
     /// Returns a problem for each Rust path that the lints forbid, but whose uses clippy would miss.
     fn validate_paths(&self) -> Result<Vec<Diagnostic>, BuildError> {
-        let unusable = self.find_unusable(self.forbidden_paths())?;
+        let unusable = self.find_unusable(self.forbidden_paths(), None)?;
 
         let mut problems = Vec::new();
         for lint in self.lints {
@@ -261,7 +261,7 @@ impl Linter<'_> {
 
             listed.retain(|entry| !entry.may_be_invalid);
             let paths = Vec::from_iter(listed.into_iter().map(|entry| entry.path));
-            for (path, reason) in self.find_unusable(paths)? {
+            for (path, reason) in self.find_unusable(paths, Some(name))? {
                 problems.push(self.describe_listed(&path, reason));
             }
         }
@@ -284,8 +284,13 @@ impl Linter<'_> {
         problem
     }
 
-    /// Returns the absolute `paths` that cannot be forbidden, each with the reason.
-    fn find_unusable(&self, paths: Vec<String>) -> Result<BTreeMap<String, Unusable>, BuildError> {
+    /// Returns the absolute `paths` that cannot be forbidden, each with the reason. `list` is the
+    /// lint in whose list `clippy.toml` has the paths, or `None` for the paths of `forbid`.
+    fn find_unusable(
+        &self,
+        paths: Vec<String>,
+        list: Option<&str>,
+    ) -> Result<BTreeMap<String, Unusable>, BuildError> {
         // Clippy needs a separate run for each first segment of the paths, such as `std`.
         let mut paths_by_root: BTreeMap<String, Vec<String>> = BTreeMap::new();
         for path in BTreeSet::from_iter(paths) {
@@ -295,7 +300,7 @@ impl Linter<'_> {
 
         let mut unusable = BTreeMap::new();
         for (root, paths) in paths_by_root {
-            unusable.extend(self.find_unusable_below(&root, paths)?);
+            unusable.extend(self.find_unusable_below(&root, paths, list)?);
         }
         Ok(unusable)
     }
@@ -309,6 +314,7 @@ impl Linter<'_> {
         &self,
         root: &str,
         mut paths: Vec<String>,
+        list: Option<&str>,
     ) -> Result<Vec<(String, Unusable)>, BuildError> {
         // Add a path that is known not to exist, to see whether clippy reports unknown paths at
         // all.
@@ -342,7 +348,7 @@ impl Linter<'_> {
         let classify = |path: &String| {
             let mut warnings = warning_by_line.clone();
             warnings.retain(|line, _| path_by_line.get(*line) == Some(&Some(path)));
-            Unusable::of(path, &Vec::from_iter(warnings.into_values()))
+            Unusable::of(path, list, &Vec::from_iter(warnings.into_values()))
         };
 
         // If clippy misses even the absent item, it has resolved nothing below `root`, so all paths
