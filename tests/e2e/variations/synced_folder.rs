@@ -23,8 +23,9 @@ impl Daemon {
             .stdout(Stdio::piped())
             .stderr(Stdio::inherit())
             .spawn()
-            .unwrap();
-        let log = BufReader::new(process.stdout.take().unwrap()).lines();
+            .expect("sync starts");
+        let stdout = process.stdout.take().expect("the output is piped");
+        let log = BufReader::new(stdout).lines();
         Self { process, log }
     }
 

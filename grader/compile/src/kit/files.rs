@@ -35,7 +35,7 @@ pub struct ExerciseKit {
     pub rebuilt: Vec<Rebuilt>,
     /// The crate among `rebuilt` for whose build this copy of the kit was made.
     #[serde(skip)]
-    pub(crate) subject: Option<Box<Rebuilt>>,
+    pub subject: Option<Box<Rebuilt>>,
     /// The directory where rustc finds transitive dependencies.
     pub dependencies: PathBuf,
     /// The folder with the output of the reference's build script, if the exercise has generated
