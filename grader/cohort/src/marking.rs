@@ -29,6 +29,7 @@ use super::materials::Materials;
 use super::{Class, CohortError, Student, adjustments, storage};
 use moulinette_course::catalog::Catalog;
 use moulinette_model::ids::ExerciseId;
+use moulinette_model::rules::CourseRules;
 
 mod changes;
 mod deduction_edit;
@@ -127,6 +128,11 @@ impl Marking {
     /// Returns the class that is being marked.
     pub fn class(&self) -> &Class {
         &self.class
+    }
+
+    /// Returns the rules of the class's course.
+    pub fn rules(&self) -> &CourseRules {
+        &self.catalog.rules
     }
 
     /// Returns the statement of each exercise, in Markdown.

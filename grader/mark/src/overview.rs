@@ -11,6 +11,7 @@ use moulinette_cohort::{CohortError, Concern};
 /// Returns the numbers of uploads and of unmarked uploads, and the students who need a decision.
 pub(crate) fn summarize(marking: &Marking, hides_names: bool) -> Result<Value, CohortError> {
     let overview = marking.overview()?;
+    let lms_conflicts = marking.class().list_lms_conflicts(marking.rules())?;
 
     let mut uploaders = BTreeSet::new();
     let mut reasons_by_key: BTreeMap<String, BTreeSet<&str>> = BTreeMap::new();
@@ -22,8 +23,16 @@ pub(crate) fn summarize(marking: &Marking, hides_names: bool) -> Result<Value, C
         if outcome.attempts > 0 {
             uploaders.insert(key.clone());
         }
-        let reasons = outcome.concerns.iter().copied().filter_map(describe);
-        reasons_by_key.entry(key).or_default().extend(reasons);
+
+        let reasons = reasons_by_key.entry(key).or_default();
+        for &concern in &outcome.concerns {
+            if let Some(reason) = describe(concern) {
+                reasons.insert(reason);
+            }
+        }
+        if lms_conflicts.contains(&progress.student) {
+            reasons.insert("The grade in the LMS differs or was cleared");
+        }
     }
 
     let entries = roster::list(overview, hides_names);

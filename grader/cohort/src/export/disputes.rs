@@ -5,12 +5,16 @@
 //! such a *dispute*. Until a dispute is settled, the class lists the student, and the student gets
 //! no grade and no total for the term.
 
+use std::collections::BTreeSet;
+
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
+use super::read_disputes;
 use crate::teachers_grades::convert_to_mark;
-use crate::{Attention, Concern, Row, Status, StudentId};
+use crate::{Attention, Class, CohortError, Concern, Row, Status, StudentId, adjustments};
 use moulinette_model::exact::Exact;
+use moulinette_model::rules::CourseRules;
 
 /// Describes a [`Cause::Withdrawal`].
 pub(super) const WITHDRAWN: &str = "the grade has been cleared in the LMS";
@@ -142,6 +146,40 @@ pub(super) fn advise_on_keeping(grade: f64, maximum: f64, row: &Row<'_>) -> Stri
         format!("to keep that grade, bring the total to {mark}")
     } else {
         format!("to keep that grade, add an adjustment with `mark = {mark}`")
+    }
+}
+
+impl Class {
+    /// Returns the students whose recorded mark does not settle a dispute with the LMS.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the record of earlier exports cannot be read.
+    pub fn list_lms_conflicts(
+        &self,
+        rules: &CourseRules,
+    ) -> Result<BTreeSet<StudentId>, CohortError> {
+        // A mistake in the adjustments must not stop the markers, and settles nothing.
+        let decisions = adjustments::parse(self, rules.scale).unwrap_or_default();
+
+        let mut ids = BTreeSet::new();
+        for dispute in read_disputes(&self.dir, None)? {
+            let mut students = self.state.students.iter();
+            let student = students.find(|it| it.id == dispute.student);
+            let outcome = self.state.marks.get(&dispute.student);
+            let (Some(student), Some(outcome)) = (student, outcome) else {
+                continue;
+            };
+
+            let row = Row {
+                is_set_by_hand: adjustments::sets_mark(self, &decisions, student, outcome.attempt),
+                ..Row::recorded(student, outcome, rules)
+            };
+            if !dispute.is_settled(&row) {
+                ids.insert(student.id.clone());
+            }
+        }
+        Ok(ids)
     }
 }
 

@@ -324,6 +324,12 @@ impl Fixture {
         update.finish(&catalog, command, |_| Ok(())).unwrap();
     }
 
+    pub fn count_lms_conflicts(&self) -> usize {
+        let rules = read_rules(&self.course.borrow()).unwrap();
+        let class = Class::open(&self.dir()).unwrap();
+        class.list_lms_conflicts(&rules).unwrap().len()
+    }
+
     pub fn term(&self) -> Term {
         let read = |course: &Course, _: &[_]| Ok(read_catalog(course, None));
         let course = self.course.borrow();

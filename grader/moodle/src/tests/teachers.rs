@@ -159,6 +159,18 @@ fn later_upload_waits_until_a_teacher_grades_it() {
 }
 
 #[test]
+fn cleared_grade_is_a_conflict_until_a_teacher_enters_a_grade() {
+    let fixture = with_upload();
+    fixture.grades(true, &[]).unwrap();
+
+    for (grade, conflicts) in [(-1.0, 1), (14.0, 0)] {
+        enter(&fixture, grade);
+        fixture.sync();
+        assert_eq!(fixture.count_lms_conflicts(), conflicts);
+    }
+}
+
+#[test]
 fn grade_that_the_gradebook_has_lost_is_sent_again() {
     let fixture = with_upload();
     fixture.grades(true, &[]).unwrap();
