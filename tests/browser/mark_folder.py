@@ -61,6 +61,12 @@ class Folder(mark.PageTest):
         self.assertRegex(blind.request({"call": "overview"})[1], r'disagree":\["Student \w{6}"\]')
         self.assertEqual(blind.request({"call": "class"}, path="/-/../api")[0].status, 404)
 
+        # An excused student is not left to mark.
+        (first / "adjustments.toml").write_text('[[excuse]]\nstudent = "ada"\nreason = "Ill"\n')
+        example.moulinette("rescore", first, "--apply")
+        page.reload()
+        expect(rows.nth(0).locator("td").nth(1)).to_have_text("1")
+
         self.change_links("--revoke", "kim")
         page.reload()
         expect(page.locator("#alerts")).to_contain_text("revoked")
