@@ -32,6 +32,8 @@ struct Run<'a> {
     classes: Vec<Served<'a>>,
     /// The reason that was logged why the token's file cannot be used.
     token_problem: Option<String>,
+    /// Whether the log has said that Moodle rejects the present token.
+    has_asked_for_token: bool,
 }
 
 impl<'a> Service<'a> {
@@ -72,6 +74,7 @@ impl<'a> Service<'a> {
             Ok(Some(token)) => {
                 (self.log)("took the new token from its file");
                 self.token = token;
+                run.has_asked_for_token = false;
                 for class in &mut run.classes {
                     class.exchange = None;
                     class.schedule.request_full_read();
@@ -80,7 +83,7 @@ impl<'a> Service<'a> {
             Err(error) => {
                 let problem = format!("keeping the earlier token: {error}");
                 if logged.as_ref() != Some(&problem) {
-                    (self.log)(&problem);
+                    self.log_lines(&problem);
                 }
                 run.token_problem = Some(problem);
             }
@@ -149,11 +152,33 @@ impl<'a> Service<'a> {
             if self.is_stopped() {
                 break;
             }
-            if let Err(error) = result {
-                self.pause_after(error, class)?;
+            match result {
+                Ok(()) => run.has_asked_for_token = false,
+                Err(error @ SyncError::InvalidToken { .. }) => {
+                    if !self.token.is_renewable() {
+                        return Err(error);
+                    }
+
+                    // All classes share the token, so the log asks once.
+                    if !run.has_asked_for_token {
+                        self.log_lines(&error.to_string());
+                        run.has_asked_for_token = true;
+                    }
+                    class.exchange = None;
+                    class.fault = Some(error);
+                    class.schedule.fail_round();
+                }
+                Err(error) => self.pause_after(error, class)?,
             }
         }
         Ok(())
+    }
+
+    /// Logs each line by itself. The log escapes line breaks, which would spoil commands in `text`.
+    fn log_lines(&self, text: &str) {
+        for line in text.lines().filter(|line| !line.is_empty()) {
+            (self.log)(line);
+        }
     }
 
     fn serve(&self, class: &mut Served<'a>, depth: Depth) -> Result<(), SyncError> {
@@ -175,10 +200,7 @@ impl<'a> Service<'a> {
 
     /// Logs `error` and pauses `class`. Returns the error if it ends the run.
     fn pause_after(&self, error: SyncError, class: &mut Served<'a>) -> Result<(), SyncError> {
-        let goes_on = match error {
-            SyncError::InvalidToken { .. } => self.token.is_renewable(),
-            _ => self.is_folder() || (error.may_pass() && !class.schedule.has_lasting_fault()),
-        };
+        let goes_on = self.is_folder() || (error.may_pass() && !class.schedule.has_lasting_fault());
         if !goes_on {
             return Err(error);
         }

@@ -95,12 +95,19 @@ fn new_token_is_taken_from_its_file() {
     fs::set_permissions(&file, Permissions::from_mode(0o600)).unwrap();
     upload(&mut weeks[1].moodle.site(), 11, 1, 0);
 
-    run(&weeks, 4, |poll| match poll {
+    run(&weeks, 5, |poll| match poll {
         2 => write(&file, ""),
-        3 => write(&file, TOKEN),
+        3 => write(&file, "mistaken"),
+        4 => write(&file, TOKEN),
         _ => {}
     });
-    assert!(weeks[0].has_logged("does not accept the token"));
+
+    let log = weeks[0].log.borrow().clone();
+    let rejections = log
+        .iter()
+        .filter(|it| it.contains("does not accept the token"));
+    assert_eq!(rejections.count(), 2, "{log:#?}");
+    assert!(!weeks[0].has_logged("\n"), "{log:#?}");
     assert!(weeks[1].report(11, 0).contains("work 1."));
 }
 
