@@ -77,7 +77,7 @@ fn describe(concern: Concern) -> Option<&'static str> {
         Concern::Unmatched => Some("Unknown author"),
         Concern::Unsubmitted => Some("Draft not submitted"),
         Concern::Provisional => Some("The mark is provisional"),
-        Concern::Decision => Some("A mark or an adjustment waits"),
+        Concern::Decision => Some("A late upload, a mark or an adjustment waits"),
         _ => None,
     }
 }

@@ -48,7 +48,7 @@ enum NotFinal {
          `{dir}/{ADJUSTMENTS}`"
     )]
     Reopened { dir: PathBuf },
-    #[error("a hand mark or an adjustment waits; for the reason and the remedy, see `{page}`")]
+    #[error("the mark waits for your decision; for the reason and the remedy, see `{page}`")]
     WaitingDecision { page: PathBuf },
     #[error("{fact}; see `{page}`")]
     Disputed { fact: String, page: PathBuf },
