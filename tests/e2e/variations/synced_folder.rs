@@ -161,6 +161,7 @@ fn running_sync_follows_the_course_once_an_edit_is_applied() {
     first.site().now += 2000;
     let refused = run(&site, "sync classes --grades --apply").expect(2);
     assert_contains(&refused.stderr, "week-1: the marks do not reflect");
+    assert_contains(&refused.stderr, "preview the edit");
     assert_eq!(first.site().users[&11].gradebook, None);
     assert_eq!(second.site().users[&11].gradebook, Some(18.0));
 

@@ -58,16 +58,19 @@ impl Exchange<'_> {
     /// Fails if the marks of `class` do not reflect an edit of the class's files, or of the course's
     /// rubrics.
     fn require_applied_edits(&self, class: &Class) -> Result<(), SyncError> {
-        let rescore = advise!("rescore {} --apply", self.dir.display());
-
-        if let Some(file) = class.unapplied_edits()?.first() {
+        // An edit of the course may be half made, so the advice must not skip its preview.
+        if let Some(setting) = self.host.list_course_edits(class).first() {
+            let preview = advise!("rescore {}", self.dir.display());
             return Err(SyncError::Refused(format!(
-                "your edits of `{file}` are not in the marks; run `{rescore}` first"
+                "the marks do not reflect your edit of the course ({setting}); preview the edit \
+                 with `{preview}`, then add `--apply`"
             )));
         }
-        if let Some(setting) = self.host.list_course_edits(class).first() {
+
+        if let Some(file) = class.unapplied_edits()?.first() {
+            let rescore = advise!("rescore {} --apply", self.dir.display());
             return Err(SyncError::Refused(format!(
-                "the marks do not reflect your edit of the course ({setting}); run `{rescore}` first"
+                "your edits of `{file}` are not in the marks; run `{rescore}` first"
             )));
         }
         Ok(())
