@@ -143,18 +143,10 @@ impl Context {
         errors: &[CompileError],
     ) -> BTreeSet<GeneralCrate> {
         let host = self.env.toolchain.host();
-        let mut crates = general_crates::choose(admitted, &self.kit.allowed, host, errors);
-        for rebuilt in &self.kit.rebuilt {
-            if let Some(own) = rebuilt.find_in(admitted) {
-                crates.extend(general_crates::choose(
-                    own,
-                    &rebuilt.dependencies,
-                    host,
-                    errors,
-                ));
-            }
-        }
+        let crates = self.kit.students_crates(admitted).into_iter();
         crates
+            .flat_map(|(code, own)| general_crates::choose(code, own, host, errors))
+            .collect()
     }
 
     /// Like [`Self::with_crates`], for all the general crates of the exercise.

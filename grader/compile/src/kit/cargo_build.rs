@@ -11,6 +11,7 @@ use cargo_metadata::{Artifact, BuildScript, Message, Metadata, PackageId};
 use nix::sys::signal::{Signal, kill};
 use nix::sys::wait::{Id, WaitPidFlag, waitid};
 use nix::unistd::Pid;
+use walkdir::WalkDir;
 
 use super::{JudgeBuild, KitError, PROFILE, cargo, first_error, judge_build, package_graph};
 use crate::instrumentation::{COMPILER_FLAGS, LINKER_FLAG};
@@ -221,7 +222,7 @@ impl Build<'_> {
         metadata: &Metadata,
         observer: &dyn Observer,
     ) -> Result<Artifacts, KitError> {
-        self.empty_unused_crates(metadata)?;
+        self.hide_solutions(metadata)?;
 
         let outcome = confined.run(&self.build_command(metadata))?;
         let (mut artifacts, first_error) = self.read_messages(&*outcome.stdout, metadata, observer);
@@ -231,6 +232,9 @@ impl Build<'_> {
             return Err(self.failed(&log, first_error.as_ref()));
         }
 
+        // A build script can forge what cargo reports about the script's output.
+        artifacts.scripts.clear();
+
         let libraries = artifacts.libraries.values_mut();
         for path in libraries.chain(artifacts.metadata_files.values_mut()) {
             *path = confined.take_over(path)?;
@@ -238,24 +242,36 @@ impl Build<'_> {
         Ok(artifacts)
     }
 
-    /// Empties the files of the course's path crates that this build does not use, since they may
-    /// hold solutions. Cargo may still read their manifests.
-    fn empty_unused_crates(&self, metadata: &Metadata) -> Result<(), KitError> {
-        let (used, unused): (Vec<_>, Vec<_>) = self.course.path_crates().partition(|folder| {
+    /// Replaces the code of the path crates that may hold solutions: the crates that this build does
+    /// not use, and the crates that are compiled again with each student's earlier work.
+    fn hide_solutions(&self, metadata: &Metadata) -> Result<(), KitError> {
+        let templates = self.workspace.join("templates");
+        let is_earlier = |id: &PackageId| {
+            metadata[id].manifest_path.as_std_path().ancestors().nth(2) == Some(&templates)
+        };
+        let all = metadata.packages.iter().map(|it| &it.id).collect();
+        let rebuilt = package_graph::with_dependents(metadata, &all, is_earlier);
+
+        let (used, hidden): (Vec<_>, Vec<_>) = self.course.path_crates().partition(|folder| {
             let manifest = self.workspace.join(folder).join("Cargo.toml");
-            metadata
-                .packages
-                .iter()
-                .any(|it| it.manifest_path == manifest)
+            let mut packages = metadata.packages.iter();
+            packages.any(|it| it.manifest_path == manifest && !rebuilt.contains(&&it.id))
         });
         if let Some(folder) = used.iter().find(|it| it.starts_with("reference/")) {
             return Err(KitError::NeedsReference((*folder).to_owned()));
         }
 
-        for (path, _) in unused.iter().flat_map(|folder| self.course.below(folder)) {
-            let is_used = used.iter().any(|it| Path::new(path).starts_with(it));
-            if !is_used && !path.ends_with("/Cargo.toml") {
-                fs_err::write(self.workspace.join(path), "")?;
+        for entry in hidden
+            .iter()
+            .flat_map(|it| WalkDir::new(self.workspace.join(it)))
+        {
+            let path = entry.map_err(io::Error::from)?.into_path();
+            let is_used = used
+                .iter()
+                .any(|it| path.starts_with(self.workspace.join(it)));
+            if path.is_file() && !is_used && !path.ends_with("Cargo.toml") {
+                // This compiles as a library and as a build script.
+                fs_err::write(path, "pub fn main() {}")?;
             }
         }
         Ok(())

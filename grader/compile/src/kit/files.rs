@@ -152,6 +152,23 @@ impl Library {
 }
 
 impl ExerciseKit {
+    /// Returns `admitted` and the student's earlier crates, each with the libraries that it gets
+    /// besides general crates.
+    pub fn students_crates<'a>(
+        &'a self,
+        admitted: &'a Admitted,
+    ) -> Vec<(&'a Admitted, &'a [Library])> {
+        let mut crates = vec![(admitted, &self.allowed[..])];
+        for rebuilt in &self.rebuilt {
+            crates.extend(
+                rebuilt
+                    .find_in(admitted)
+                    .map(|it| (it, &rebuilt.dependencies[..])),
+            );
+        }
+        crates
+    }
+
     /// Returns whether the kit has a build of `general`.
     pub(crate) fn has_general(&self, general: &GeneralCrate) -> bool {
         self.general.iter().any(|it| it.is_build_of(general))

@@ -219,6 +219,16 @@ fn combine(plain: &ExerciseKit, mut set: ExerciseKit) -> ExerciseKit {
         judged.judge = plain.judge().to_owned();
     }
 
+    // The course's build scripts for these crates do not run in the sandbox.
+    for rebuilt in set.rebuilt.iter_mut().filter(|it| it.generated.is_none()) {
+        let mut with_scripts = plain.rebuilt.iter().filter(|it| it.generated.is_some());
+        if let Some(original) = with_scripts.find(|it| it.name == rebuilt.name) {
+            rebuilt.generated.clone_from(&original.generated);
+            rebuilt.cfgs.clone_from(&original.cfgs);
+            rebuilt.script_env.clone_from(&original.script_env);
+        }
+    }
+
     let mut digests = plain.digests.clone();
     digests.retain(|path, _| !path.starts_with(&plain.dependencies));
     digests.extend(set.digests);

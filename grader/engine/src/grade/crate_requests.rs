@@ -20,22 +20,32 @@ pub(super) fn find(
     let exercise = admitted.exercise();
     let offered = &exercise.general_crates;
 
+    let mut dependencies = Vec::new();
+    for (code, own) in context.kit.students_crates(admitted) {
+        let mut used = used_dependencies(code, context.env.toolchain.host(), errors);
+        used.retain(|dependency| own.iter().all(|it| it.package != dependency.package));
+        dependencies.extend(
+            used.into_iter()
+                .map(|it| (code.manifest().line(&it.keys), it)),
+        );
+    }
+
     let mut findings = Vec::new();
     let mut is_any_missed = false;
-    for dependency in used_dependencies(admitted, context.env.toolchain.host(), errors) {
+    for (line, dependency) in dependencies {
         let package = &dependency.package;
         let other_version = offered.iter().find(|it| it.is_version_of(package));
-        let is_fixed_by_course = exercise.excludes_crate(package)
-            || context.kit.allowed.iter().any(|it| it.package == *package)
-            || other_version.is_some_and(|it| !it.is_extra);
+        let is_fixed_by_course =
+            exercise.excludes_crate(package) || other_version.is_some_and(|it| !it.is_extra);
 
         let request = describe(&dependency);
         if is_fixed_by_course || request.is_served_by(offered) || !request.has_plain_names() {
             continue;
         }
 
-        let line = admitted.manifest().line(&dependency.keys);
-        let is_blamed = errors.iter().any(|it| it.file == FILE && it.line == line);
+        let is_blamed = errors
+            .iter()
+            .any(|it| it.file.ends_with(FILE) && it.line == line);
         if is_blamed || request.version != CrateRequest::OTHER_SOURCE {
             // Another version, or a missing feature, can cause errors that never name the crate.
             is_any_missed |= is_blamed || other_version.is_some();

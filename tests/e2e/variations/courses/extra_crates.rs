@@ -66,6 +66,24 @@ fn publish(example: &Example, name: &str, version: &str, settings: &str, library
     example.write(&format!("registry/{name}-{version}"), &files);
 }
 
+/// Publishes a crate whose build script and macro run [`PROBE`] against the server at `address`.
+fn publish_probe(example: &Example, address: &str) {
+    let probe = PROBE
+        .replace("$ROOT", &example.path().to_string_lossy())
+        .replace("$ADDRESS", address);
+    publish(
+        example,
+        "probe",
+        "1.0.0",
+        "lib.proc-macro = true",
+        &format!("{MACRO}{probe}"),
+    );
+    example.write(
+        "registry/probe-1.0.0",
+        &[("build.rs", &format!("{BUILD_SCRIPT}{probe}"))],
+    );
+}
+
 fn upload(example: &Example, student: &str, dependency: &str, answer: &str) {
     let manifest = format!("{MANIFEST}[dependencies]\n{dependency}");
     let library = ANSWER.replace("42", answer);
@@ -164,20 +182,7 @@ fn marks_wait_until_each_crate_is_allowed_or_refused() {
 fn build_script_and_macro_reach_no_network_reference_or_token() {
     let example = example("");
     let server = TcpListener::bind("127.0.0.1:0").unwrap();
-    let probe = PROBE
-        .replace("$ROOT", example.path().to_str().unwrap())
-        .replace("$ADDRESS", &server.local_addr().unwrap().to_string());
-    publish(
-        &example,
-        "probe",
-        "1.0.0",
-        "lib.proc-macro = true",
-        &format!("{MACRO}{probe}"),
-    );
-    example.write(
-        "registry/probe-1.0.0",
-        &[("build.rs", &format!("{BUILD_SCRIPT}{probe}"))],
-    );
+    publish_probe(&example, &server.local_addr().unwrap().to_string());
     upload(&example, "ada", "probe = '1'", "probe::answer!()");
 
     // The workspace of a kit has a copy of each path crate, even if the kit does not need it.
@@ -209,4 +214,43 @@ fn build_script_and_macro_reach_no_network_reference_or_token() {
     );
     grade_class(&example, "", "cargo");
     assert!(example.path().join("written").exists());
+}
+
+#[test]
+fn crate_in_an_earlier_lab_is_built_without_that_labs_solution() {
+    let example = example("");
+    publish_probe(&example, "127.0.0.1:1");
+    let depend = |path| format!("{MANIFEST}[dependencies]\nbase.path = '{path}'");
+    let base = MANIFEST.replace("lists", "base");
+    example.write(
+        "course",
+        &[
+            (
+                "reference/lists/Cargo.toml",
+                &depend("../../templates/base"),
+            ),
+            ("templates/lists/Cargo.toml", &depend("../base")),
+            ("reference/base/Cargo.toml", &base),
+            ("reference/base/src/lib.rs", "mod own; // PRIVATE REMARK"),
+            ("reference/base/src/own.rs", "// PRIVATE REMARK"),
+            ("templates/base/Cargo.toml", &base),
+            ("templates/base/src/lib.rs", ""),
+        ],
+    );
+    upload(&example, "ada", "base.path = '../base'", "base::N");
+    example.write(
+        "uploads/ada/base",
+        &[
+            ("Cargo.toml", &format!("{base}[dependencies]\nprobe = '1'")),
+            ("src/lib.rs", "pub const N: u8 = probe::answer!();"),
+        ],
+    );
+
+    let waiting = grade_class(&example, "", "cargo");
+    assert_has(
+        &(waiting.stdout + &waiting.stderr),
+        &["--allow-crate probe@1"],
+    );
+    let allowed = grade_class(&example, "--allow-crate probe", "cargo");
+    assert_has(&allowed.expect(0).stdout, &["mean 100.0"]);
 }
