@@ -67,6 +67,11 @@ impl<'a> Reports<'a> {
         self.scorer.class.state.uploads.get(index)
     }
 
+    /// Returns whether the last upload of `student` needs the instructor's acceptance, and lacks it.
+    pub fn has_unaccepted_upload(&self, student: &Student) -> Result<bool, CohortError> {
+        self.scorer.has_unaccepted_upload(student)
+    }
+
     /// Scores `student`, and returns their line of `grades.csv`.
     pub fn row(&self, student: &'a Student) -> Result<Row<'a>, CohortError> {
         let mut entry = self.scorer.mark(student)?;

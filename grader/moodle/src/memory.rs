@@ -40,6 +40,10 @@ pub(crate) struct Memory {
 pub(crate) struct SentReport {
     /// The digest of the upload's stamp, unless Moodle has no upload.
     pub(crate) upload: Option<String>,
+    /// Whether that upload lacked the instructor's acceptance. A final report is then on earlier
+    /// work.
+    #[serde(default)]
+    pub(crate) is_unaccepted: bool,
     /// Moodle's number of the attempt that has the report.
     #[serde(default)]
     pub(crate) attempt: u32,

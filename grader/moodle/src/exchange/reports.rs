@@ -110,7 +110,12 @@ impl Exchange<'_> {
         batch: &mut Batch<'r>,
         recipient: &Recipient<'r>,
     ) -> Result<(), SyncError> {
-        let Some(kind) = self.choose_report(batch, recipient) else {
+        // This kind of error holds back only the one student.
+        let is_unaccepted = batch
+            .reports
+            .has_unaccepted_upload(recipient.student)
+            .map_err(|error| SyncError::Answer(error.to_string()))?;
+        let Some(kind) = self.choose_report(batch, recipient, is_unaccepted) else {
             return Ok(());
         };
         let is_final = kind == Kind::Final;
@@ -139,6 +144,7 @@ impl Exchange<'_> {
 
         let sent = SentReport {
             upload: recipient.stamp.as_ref().map(|stamp| stamp.digest.clone()),
+            is_unaccepted,
             attempt: recipient.attempt,
             inputs,
             is_final,
@@ -148,7 +154,13 @@ impl Exchange<'_> {
     }
 
     /// Returns the kind of report to send to `recipient`, or `None` if their report stays.
-    fn choose_report<'r>(&mut self, batch: &Batch<'r>, recipient: &Recipient<'r>) -> Option<Kind> {
+    /// `is_unaccepted` says that their last upload lacks the instructor's acceptance.
+    fn choose_report<'r>(
+        &mut self,
+        batch: &Batch<'r>,
+        recipient: &Recipient<'r>,
+        is_unaccepted: bool,
+    ) -> Option<Kind> {
         let graded_work = batch.memory.graded.get(&recipient.user);
         let is_released =
             graded_work.is_some_and(|it| *it == batch.reports.name_marked_work(recipient.student));
@@ -160,7 +172,9 @@ impl Exchange<'_> {
 
             // A final report changes only along with the grade, or for an upload that may count.
             let stays = if sent.is_final && !is_final {
-                is_same_upload || (is_released && sent.attempt == recipient.attempt)
+                let was_accepted_since = sent.is_unaccepted && !is_unaccepted;
+                let is_on_marked_work = is_released && sent.attempt == recipient.attempt;
+                is_on_marked_work || (is_same_upload && !was_accepted_since)
             } else {
                 sent.is_final == is_final
                     && is_same_upload

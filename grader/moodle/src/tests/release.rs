@@ -118,6 +118,14 @@ fn late_upload_after_a_final_report_counts_only_once_accepted() {
 
         decide(&fixture);
         fixture.moodle.site().now += 1000;
+        fixture.sync();
+
+        // An accepted upload gets its interim report before any grade is sent.
+        let is_accepted = grade != 10.0;
+        let report = fixture.report(11, 0);
+        assert_eq!(report.contains("work 2."), is_accepted);
+        assert_eq!(report.contains("interim report"), is_accepted);
+
         fixture.grades(true, &[]).unwrap();
         assert_eq!(
             [fixture.gradebook()[0], fixture.totals()[0]],
