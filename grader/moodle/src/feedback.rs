@@ -244,7 +244,11 @@ fn save_and_read_back(
 
 /// Returns the result for a report that `record` or the assignment's settings rule out.
 fn find_obstacle(moodle: &Connection, record: &Record, report: &Report<'_>) -> Option<Delivery> {
-    if report.stamp.is_some_and(|stamp| !record.has_upload(stamp)) {
+    // A removed upload can still get a grade, which needs its report.
+    if let Some(stamp) = report.stamp
+        && !record.has_upload(stamp)
+        && !record.has_closed_without_upload(stamp)
+    {
         return Some(Delivery::Outdated);
     }
     if !moodle.settings.takes_feedback_files() {

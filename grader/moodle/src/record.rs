@@ -128,6 +128,14 @@ impl Record {
         submissions.any(|submission| submission.stamp().as_ref() == Some(stamp))
     }
 
+    /// Returns whether the upload with this `stamp` was removed, and a later attempt has been opened
+    /// since. No other upload can then take its place.
+    pub(crate) fn has_closed_without_upload(&self, stamp: &Stamp) -> bool {
+        let attempt = self.find_previous(stamp.attempt);
+        let submission = attempt.and_then(|attempt| attempt.submission.as_ref());
+        submission.is_some_and(|it| it.owner() == stamp.owner && it.stamp().is_none())
+    }
+
     /// Returns Moodle's record of the grade of `attempt`, which counts from 0.
     pub(crate) fn grade(&self, attempt: u32) -> Option<&Grade> {
         if attempt == self.latest_attempt() {

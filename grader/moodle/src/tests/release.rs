@@ -177,6 +177,18 @@ fn absentee_gets_the_report_on_a_mark_that_was_given_by_hand() {
 }
 
 #[test]
+fn grade_for_a_removed_upload_gets_its_report_after_a_reopening() {
+    let fixture = with_upload();
+    fixture.sync();
+    fixture.moodle.site().remove_upload(11);
+    enter(&fixture, 12.0);
+    fixture.moodle.site().reopen(11);
+
+    fixture.grades(true, &[]).unwrap();
+    assert!(fixture.report(11, 0).contains("A teacher entered"));
+}
+
+#[test]
 fn unchanged_work_keeps_its_time() {
     let repetitions: [fn(&mut Site); 3] = [
         |site| site.submit(11),
