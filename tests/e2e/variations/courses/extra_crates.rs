@@ -2,6 +2,7 @@
 
 use std::fs;
 use std::net::TcpListener;
+use std::process::Command;
 
 use super::adoption::assert_has;
 use super::{Example, MANIFEST, course};
@@ -207,12 +208,13 @@ fn build_script_and_macro_reach_no_network_reference_or_token() {
     assert_has(&allowed.expect(0).stdout, &["mean 100.0"]);
     assert!(!example.path().join("written").exists());
 
-    // A general crate is trusted, which shows that the probe notices a missing sandbox.
-    example.write(
-        "course/templates/general-crates",
-        &[("Cargo.toml", "dependencies.probe = '1'")],
-    );
-    grade_class(&example, "", "cargo");
+    // Plain cargo shows that the probe notices a missing sandbox.
+    let mut cargo = Command::new("cargo");
+    cargo
+        .args(["check", "--target-dir=target"])
+        .current_dir(example.path().join("uploads/ada/lists"))
+        .env("CARGO_HOME", example.path().join("cargo"));
+    assert_has(&finish(cargo).stderr, &["wrote a file"]);
     assert!(example.path().join("written").exists());
 }
 
