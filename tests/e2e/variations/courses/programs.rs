@@ -294,7 +294,7 @@ fn each_comparison_accepts_other_right_outputs_and_no_wrong_ones() {
     let unreadable = tools(["6", "6", "Sum:", "two", "WORD", "copy", "0"]);
     course.write("student/lists", &[("src/main.rs", &unreadable)]);
     let stderr = course.run("grade student").expect(3).stderr;
-    assert!(stderr.contains("exercises/lists/checks.rs:13"), "{stderr}");
+    assert!(stderr.contains("exercises/lists/checks.rs:9"), "{stderr}");
     assert!(stderr.contains("InvalidDigit"), "{stderr}");
 
     // The message of the panic could quote a secret case.
@@ -304,7 +304,7 @@ fn each_comparison_accepts_other_right_outputs_and_no_wrong_ones() {
         fs::rename(folder.join(name), folder.join("secret").join(name)).expect("it exists");
     }
     let stderr = course.run("grade student").expect(3).stderr;
-    assert!(stderr.contains("exercises/lists/checks.rs:13"), "{stderr}");
+    assert!(stderr.contains("exercises/lists/checks.rs:9"), "{stderr}");
     assert!(!stderr.contains("InvalidDigit"), "{stderr}");
 }
 
