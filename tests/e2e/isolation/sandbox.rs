@@ -206,6 +206,11 @@ fn compilers_of_submissions_see_no_judge_and_no_reference() {
             .iter()
             .filter(|name| !name.starts_with(".tmp"))
         {
+            // A subfolder has the generated code of a crate that is compiled with each submission.
+            if folder.path().join(name).is_dir() {
+                continue;
+            }
+
             seen += 1;
             let secret = name.contains("judge") || name.starts_with(&format!("lib{exercise}-"));
             let library = [".rlib", ".rmeta", ".so", ".o"]

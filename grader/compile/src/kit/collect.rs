@@ -14,7 +14,7 @@ use super::cargo_build::{Artifacts, Build, Output, Product};
 use super::package_graph::{
     dependencies, dependencies_of_kind, with_dependencies, with_dependents,
 };
-use super::{ExerciseKit, Judged, KitError, Library, Rebuilt, file_error, judge_build};
+use super::{ExerciseKit, JudgeBuild, Judged, KitError, Library, Rebuilt, file_error, judge_build};
 use crate::artifact;
 use moulinette_course::portable_manifest::starter_id;
 use moulinette_host::cache;
@@ -262,13 +262,19 @@ impl<'a> Collector<'a> {
         })
     }
 
-    /// Copies the judge to the folder `judges`, and returns the path of the copy.
+    /// Copies the judge to a subfolder of `judges`, and returns the path of the copy.
     fn copy_judge(&self, judges: &Path) -> Result<PathBuf, KitError> {
         let Some(built) = &self.artifacts.judge else {
             return Err(self.not_built("judge"));
         };
-        fs::create_dir_all(judges)?;
-        let kept = judges.join(built.file_name().unwrap_or_default());
+
+        // A running grader would take a judge that another build has replaced for a damaged file.
+        let folder = judges.join(match self.build.judge_build {
+            JudgeBuild::Unoptimised => "unoptimised",
+            JudgeBuild::Optimised => "optimised",
+        });
+        fs::create_dir_all(&folder)?;
+        let kept = folder.join(built.file_name().unwrap_or_default());
 
         // Replace the file by renaming, because graders may be running an older or damaged copy.
         let staged = kept.with_extension("new");

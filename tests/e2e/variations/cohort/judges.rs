@@ -10,6 +10,7 @@ use crate::cli::small_course;
 use crate::support::{cache, copy, finish};
 use moulinette_compile::kit::Kit;
 use moulinette_course::Course;
+use moulinette_host::cache::digest;
 use moulinette_host::toolchain::Toolchain;
 
 /// Writes into `course/` a version of ex26 whose kit no other test uses, and marks that kit as not
@@ -36,10 +37,8 @@ fn write_course(site: &Site) -> PathBuf {
 fn judge_is_optimised_from_40_uploads_and_gives_the_same_verdicts() {
     let site = Site::new();
     let stamp = write_course(&site);
-    let judge_build = || {
-        let kit: Value = serde_json::from_slice(&fs::read(&stamp).unwrap()).unwrap();
-        kit["judge_build"].clone()
-    };
+    let read_kit = || serde_json::from_slice::<Value>(&fs::read(&stamp).unwrap()).unwrap();
+    let judge_build = || read_kit()["judge_build"].clone();
     let cohort = |class| site.command(&format!("cohort in --course course --seed 1 -o {class}"));
     let hidden_checks = || {
         let grading = site.run("grade in/ada --course course --no-cache --format json");
@@ -69,7 +68,14 @@ fn judge_is_optimised_from_40_uploads_and_gives_the_same_verdicts() {
     finish(without_cargo).expect(0);
     assert_eq!(judge_build(), "unoptimised");
 
+    let earlier_kit = read_kit();
     finish(cohort("large")).expect(0);
     assert_eq!(hidden_checks(), unoptimised_checks);
     assert_eq!(judge_build(), "optimised");
+
+    // Another grader may still be using the files of the earlier kit.
+    for (path, expected) in earlier_kit["digests"].as_object().unwrap() {
+        let actual = digest(path.as_ref()).unwrap();
+        assert_eq!(serde_json::json!(actual), *expected, "{path}");
+    }
 }
