@@ -68,7 +68,8 @@ fn run() -> Result<()> {
     Ok(())
 }
 
-/// Returns a blob of the files at or below `parts`, in the format of `moulinette_course::embedded`.
+/// Returns a blob of the files at or below `parts`, in the format of
+/// `moulinette_course::files::embedded`.
 fn pack(root: &Path, parts: &[&str]) -> Result<Vec<u8>> {
     let mut files = Vec::new();
     for part in parts {

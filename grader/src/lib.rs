@@ -8,7 +8,7 @@ use std::hint::black_box;
 use std::process::ExitCode;
 
 use moulinette_cli::Program;
-use moulinette_course::embedded::{Blob, Embedded};
+use moulinette_course::files::embedded::{Blob, Embedded};
 
 /// A digest of the grader's code that can change a result. A cached result is valid only if it was
 /// stored with the same digest.

@@ -19,8 +19,9 @@ use std::path::Path;
 
 use futures_util::stream::{self, StreamExt};
 
-use moulinette_course::embedded::Blob;
-use moulinette_course::{Course, skeleton};
+use moulinette_course::Course;
+use moulinette_course::files::embedded::Blob;
+use moulinette_course::loading::skeleton;
 use moulinette_engine::grade::Grader;
 use moulinette_model::ids::{CheckId, ExerciseId};
 

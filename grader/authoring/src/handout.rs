@@ -18,10 +18,11 @@ use crate::leaks;
 use crate::repository::lints;
 use moulinette_compile::context::{Context, Environment};
 use moulinette_compile::interface;
-use moulinette_course::handout::{
+use moulinette_course::files::handout::{
     Handout, HandoutIndex, INDEX, INDEX_DIGEST, Options, PublishedExercise,
 };
-use moulinette_course::{Course, catalog, portable_manifest};
+use moulinette_course::starters::portable_manifest;
+use moulinette_course::{Course, catalog};
 use moulinette_host::toolchain::pinned;
 use moulinette_model::ids::{CheckKind, ExerciseId};
 use moulinette_model::language::Language;

@@ -6,7 +6,7 @@
 use std::io;
 use std::path::Path;
 
-use moulinette_course::translation::{Translation, TranslationError};
+use moulinette_course::starters::translation::{Translation, TranslationError};
 use moulinette_course::{Course, CourseError, read_tree};
 use moulinette_model::language::Language;
 

@@ -16,8 +16,9 @@
 
 use std::collections::BTreeSet;
 
+use moulinette_course::Course;
 use moulinette_course::catalog::Package;
-use moulinette_course::{Course, crates};
+use moulinette_course::config::crates;
 use moulinette_model::exercise::{Budget, Requirement};
 use moulinette_model::ids::{CheckId, CheckKind, ExerciseId};
 use moulinette_model::language::unwrap_lines;

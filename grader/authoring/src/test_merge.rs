@@ -9,10 +9,10 @@ use std::ops::Range;
 use moulinette_course::rust::cfg::{Cfg, has_test_attribute};
 use moulinette_course::rust::imports::Import;
 use moulinette_course::rust::items::{self, Item};
+use moulinette_course::rust::source_edit::{Patch, patch};
 use moulinette_course::rust::tokens::compact;
-use moulinette_course::source_edit::{Patch, patch};
 use moulinette_course::suite::Suite;
-use moulinette_course::test_work::PLACEHOLDER;
+use moulinette_course::suite::test_work::PLACEHOLDER;
 
 #[cfg(test)]
 mod tests;

@@ -10,7 +10,7 @@ use moulinette_compile::crate_code::CrateCode;
 use moulinette_compile::reference;
 use moulinette_course::Course;
 use moulinette_course::catalog::Package;
-use moulinette_course::portable_manifest::PortableManifest;
+use moulinette_course::starters::portable_manifest::PortableManifest;
 use moulinette_engine::grade::{BuildMode, BuildStage, Grader};
 use moulinette_engine::run::RunError;
 use moulinette_engine::run::result_cache::Key;

@@ -3,7 +3,8 @@
 use std::path::{Path, PathBuf};
 
 use crate::{CliError, Common, applied_course, output, selection};
-use moulinette_cohort::{Class, folder};
+use moulinette_cohort::Class;
+use moulinette_cohort::class::folder;
 use moulinette_course::Course;
 use moulinette_model::rules::{Assignment, CourseRules};
 use moulinette_moodle::{Address, read_address};

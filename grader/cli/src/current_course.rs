@@ -8,7 +8,8 @@ use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 
 use super::{CliError, Common, Program, output, session};
-use moulinette_course::{Course, skeleton};
+use moulinette_course::Course;
+use moulinette_course::loading::skeleton;
 use moulinette_model::command_line;
 
 /// The permission bit of folders such as `/tmp`, in which any user could plant a course.

@@ -10,7 +10,8 @@ use super::session::{self, Machine};
 use super::{CliError, Common, Exit, Program, output};
 use moulinette_compile::kit::{self, Kit};
 use moulinette_compile::rustc::self_test;
-use moulinette_course::{Course, lints};
+use moulinette_course::Course;
+use moulinette_course::config::lint_tools;
 use moulinette_engine::run::self_test::test_verdicts;
 use moulinette_host::cache::closed_to_others;
 use moulinette_host::{advice, glibc, isolation};
@@ -108,7 +109,7 @@ impl Diagnosis {
 
     /// Checks clippy and rustfmt, if the course has lints that need them.
     fn check_lint_tools(&mut self, machine: &Machine, course: &Course) {
-        for tool in lints::needed_tools(course) {
+        for tool in lint_tools::needed_tools(course) {
             match machine.toolchain.tool_version(tool) {
                 Ok(version) => self.line(tool.name(), version),
                 Err(reason) => self.fault(tool.name(), format!("missing: {reason}")),

@@ -6,7 +6,7 @@ use moulinette_compile::context::PrepareError;
 use moulinette_compile::kit::KitError;
 use moulinette_compile::rustc::BuildError;
 use moulinette_course::catalog::Invalid;
-use moulinette_course::handout::Damaged;
+use moulinette_course::files::handout::Damaged;
 use moulinette_engine::grade::GradeError;
 use moulinette_engine::run::RunError;
 use moulinette_moodle::SyncError;

@@ -12,7 +12,7 @@ use moulinette_authoring::handout::{self, archive, classroom50, gradescope};
 use moulinette_compile::prebuilt;
 use moulinette_course::Course;
 use moulinette_course::catalog::Catalog;
-use moulinette_course::handout::{Handout, Options};
+use moulinette_course::files::handout::{Handout, Options};
 use moulinette_engine::run::RunError;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::points::Points;

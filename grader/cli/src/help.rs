@@ -154,7 +154,7 @@ mod tests {
 
     use super::*;
     use crate::{Cli, Program};
-    use moulinette_course::embedded::{Blob, Embedded};
+    use moulinette_course::files::embedded::{Blob, Embedded};
 
     /// Returns the command line of a program without a course. Its version needs a [`Program`].
     fn command_line() -> Command {

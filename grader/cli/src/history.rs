@@ -6,7 +6,8 @@ use clap::Args;
 
 use super::export::ExportArgs;
 use super::{CliError, Common, Exit, class_course, output, update};
-use moulinette_cohort::{Class, Update, history, state_numbers};
+use moulinette_cohort::class::history;
+use moulinette_cohort::{Class, Update, state_numbers};
 use moulinette_model::advise;
 use moulinette_report::sanitize;
 

@@ -10,7 +10,7 @@ use fs_err as fs;
 
 use super::{CliError, Common, Exit, output, selection, session};
 use moulinette_authoring::repository::{self, Ci, lockfile, settings};
-use moulinette_course::handout::Handout;
+use moulinette_course::files::handout::Handout;
 use moulinette_host::toolchain::pinned;
 use moulinette_model::advise;
 use moulinette_model::command_line::CommandLine;

@@ -7,7 +7,7 @@ use nix::unistd::{Uid, User};
 
 use super::{CliError, Common, Exit, class_folder, output};
 use moulinette_cohort::Class;
-use moulinette_cohort::marking::{Links, MarkerName};
+use moulinette_cohort::decisions::marking::{Links, MarkerName};
 use moulinette_host::{scheduler, signals};
 use moulinette_mark::{Classes, Options, Server};
 use moulinette_model::advise;

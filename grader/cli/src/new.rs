@@ -6,7 +6,7 @@ use clap::{Args, Subcommand};
 
 use super::{CliError, Common, Exit, Program, current_course, output, session};
 use moulinette_authoring::adopt::{self, Adoption, Files, Inputs};
-use moulinette_course::skeleton;
+use moulinette_course::loading::skeleton;
 use moulinette_model::advise;
 use moulinette_model::ids::{CheckId, ExerciseId};
 

@@ -2,7 +2,7 @@
 
 use std::sync::OnceLock;
 
-use moulinette_course::embedded::Embedded;
+use moulinette_course::files::embedded::Embedded;
 use moulinette_model::locale::{self, Language};
 
 /// Everything that the command line needs from outside its own code.

@@ -6,7 +6,7 @@ use jiff::Timestamp;
 use super::{CliError, Common, Program, output, session};
 use moulinette_compile::kit::Kit;
 use moulinette_course::catalog::{Catalog, read_rules};
-use moulinette_course::listing::Listing;
+use moulinette_course::suite::listing::Listing;
 use moulinette_course::{Course, Origin};
 use moulinette_engine::grade::listing;
 use moulinette_model::advise;

@@ -7,7 +7,7 @@ use moulinette_authoring::leaks;
 use moulinette_authoring::verify::concepts::Coverage;
 use moulinette_authoring::verify::{self, Problem, Selection, Verification};
 use moulinette_course::catalog::{Catalog, Package};
-use moulinette_course::listing::Listing;
+use moulinette_course::suite::listing::Listing;
 use moulinette_course::{Course, Origin};
 use moulinette_engine::grade::Grader;
 use moulinette_engine::run::RunOptions;

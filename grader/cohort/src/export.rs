@@ -22,7 +22,7 @@ use std::path::Path;
 
 use super::{Attention, CohortError, Row, Student, StudentId};
 
-pub use super::ledger::write_export as write;
+pub use crate::disk::ledger::write_export as write;
 pub use canvas::{Gradebook, GradebookError};
 pub(super) use disputes::Dispute;
 pub use feedback::{Report, write_feedback};

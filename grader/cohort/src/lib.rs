@@ -7,112 +7,69 @@
 //!
 //! # Where to start
 //!
-//! Read `state.rs` and `student.rs` for the data, then `update.rs`: every change to a class goes
-//! through an [`Update`]. A run of the command `cohort` takes these steps:
+//! The modules lead from uploads to exported marks. Each uses only the modules above it.
 //!
-//! | Step | Entry point | Modules |
+//! | Module | Job | Entry point |
 //! |---|---|---|
-//! | Read the download and the roster | [`Input`], [`Roster`] | `input`, `roster`, `roster_files` |
-//! | Decide whose uploads are whose | [`ClassState::take_in`] | `download`, `matching`, `attempts` |
-//! | Take over the instructor's files | [`Update::prepare`] | `rubrics`, `adjustments`, `hand_marks`, [`marking`], `judgement`, `changes` |
-//! | Grade the new uploads | [`Class::grade`], [`Slurm`] | `local`, `slurm` |
-//! | Score the class and record its marks | [`Update::finish`] | `entry`, `announce`, [`history`] |
-//! | Write the outputs | [`Published`] | `outputs`, `grades`, `page`, `review` |
+//! | `uploads` | Read a download and a roster, and match them | [`Input`], [`Roster`] |
+//! | [`class`] | Store the uploads, the state and its history | [`ClassState::take_in`] |
+//! | [`grading`] | Grade the new uploads | [`Class::grade`], [`Slurm`] |
+//! | [`decisions`] | Read adjustments and hand marks | [`decisions::marking`] |
+//! | `scoring` | Compute each student's mark | [`Row`] |
+//! | [`export`] | Fill in the files that an LMS imports | [`export::Worksheet`] |
+//! | `outputs` | Write reports, `grades.csv` and the class page | [`Published`] |
 //!
-//! The command `sync` takes the same steps for a few students at a time: see [`synced`].
+//! Every change to a class goes through an [`Update`], so read `update.rs` first. The command
+//! `sync` takes the same steps for a few students at a time: see [`class::synced`].
 //!
-//! Three parts only read graded classes: [`export`] fills in the files that an LMS imports,
-//! [`Term`] combines several assignments, and [`similarity`] looks for copied work.
+//! Two parts only read graded classes: [`Term`] combines several assignments, and [`similarity`]
+//! looks for copied work.
 
 use std::io;
 
 use moulinette_course::catalog::Invalid;
 
-mod adjustments;
-mod announce;
-mod applied_course;
-mod attempts;
 mod attention;
-mod change;
-mod changes;
-mod class;
-mod course_link;
-mod download;
-mod enrolment;
-mod entry;
-mod exercises;
+pub mod class;
+pub mod decisions;
+mod disk;
 pub mod export;
-pub mod extra_crates;
-mod files;
-pub mod folder;
-mod found;
-mod grades;
-mod hand_marks;
-mod heading;
-pub mod history;
-mod input;
-mod judged_work;
-mod judgement;
-mod layout;
-mod ledger;
-mod local;
-mod manual_criterion;
-mod marker_files;
-pub mod marking;
-mod matching;
-mod materials;
-mod moodle;
+pub mod grading;
 mod outputs;
-mod page;
-mod renumbering;
-mod review;
-mod roster;
-mod roster_files;
-mod rubrics;
-mod sheet;
+mod scoring;
 pub mod similarity;
-mod slurm;
-mod so_far;
-mod state;
-mod status;
-mod storage;
-mod student;
-mod sync_reports;
-pub mod synced;
-mod teachers_grades;
 mod term;
-mod time;
 mod update;
-mod work;
+mod uploads;
 
 #[cfg(test)]
 mod model_test;
 
 pub use attention::{Attention, Concern};
+pub use class::course_link::CourseLink;
+pub use class::intake::{Download, MIN_PRIVATE_SEED, random_seed};
+pub use class::materials::Materials;
+pub use class::rubrics::Rubrics;
+pub use class::state::{ClassState, Outcome, Revision, Settings};
+pub use class::status::Status;
 pub use class::{Class, Record, state_numbers};
-pub use course_link::CourseLink;
-pub use download::{Download, MIN_PRIVATE_SEED, random_seed};
-pub use entry::Row;
-pub use found::{Author, Found, Platform, Stamp};
-pub use input::Input;
-pub use local::{Completion, InvalidPartition, Partition};
-pub use materials::Materials;
-pub use moodle::Stage;
+pub use disk::sheet::safe_cell;
+pub use grading::local::{Completion, InvalidPartition, Partition};
+pub use grading::slurm::Slurm;
 pub use outputs::Published;
-pub use page::SIMILARITY_FOLDER;
-pub use review::AttentionList;
-pub use roster::Roster;
-pub use roster_files::RosterFiles;
-pub use rubrics::Rubrics;
-pub use sheet::safe_cell;
-pub use slurm::Slurm;
-pub use so_far::{AdjustmentEdit, MarkSoFar, ScoreSoFar};
-pub use state::{ClassState, Outcome, Revision, Settings};
-pub use status::Status;
-pub use student::{Attempt, Student, StudentId, Upload};
-pub use sync_reports::Reports;
+pub use outputs::page::SIMILARITY_FOLDER;
+pub use outputs::sync_reports::Reports;
+pub use scoring::entry::Row;
+pub use scoring::review::AttentionList;
+pub use scoring::so_far::{AdjustmentEdit, MarkSoFar, ScoreSoFar};
 pub use term::{Term, Totals};
 pub use update::{News, Update};
+pub use uploads::found::{Author, Found, Platform, Stamp};
+pub use uploads::input::Input;
+pub use uploads::roster::Roster;
+pub use uploads::roster_files::RosterFiles;
+pub use uploads::student::{Attempt, Student, StudentId, Upload};
+pub use uploads::worksheet_wording::Stage;
 
 /// The reason that is recorded for an upload that made the grader panic.
 const PANICKED: &str = "moulinette failed on this upload; please report this as a bug";
@@ -125,22 +82,22 @@ pub enum CohortError {
     Class(#[from] class::ClassError),
     /// The download cannot be read.
     #[error(transparent)]
-    Download(#[from] input::DownloadError),
+    Download(#[from] uploads::input::DownloadError),
     /// The roster or the Moodle worksheet cannot be read.
     #[error(transparent)]
-    Roster(#[from] roster_files::RosterFileError),
+    Roster(#[from] uploads::roster_files::RosterFileError),
     /// The input of a run does not fit the class.
     #[error(transparent)]
     Update(#[from] update::UpdateError),
     /// `adjustments.toml` is invalid.
     #[error(transparent)]
-    Adjustments(#[from] adjustments::AdjustmentsError),
+    Adjustments(#[from] decisions::adjustments::AdjustmentsError),
     /// `hand-marks.csv` is invalid.
     #[error(transparent)]
-    HandMarks(#[from] hand_marks::InvalidSheet),
+    HandMarks(#[from] decisions::hand_sheet::InvalidSheet),
     /// A marker's request is invalid.
     #[error(transparent)]
-    Marking(#[from] marking::RequestError),
+    Marking(#[from] decisions::marking::RequestError),
     /// A rubric in `applied-rubrics/` is invalid.
     #[error(transparent)]
     Rubrics(#[from] Invalid),
@@ -149,7 +106,7 @@ pub enum CohortError {
     Term(#[from] term::TermError),
     /// A stored file is damaged or missing. Nothing was deleted.
     #[error(transparent)]
-    Storage(#[from] storage::StorageError),
+    Storage(#[from] disk::storage::StorageError),
     /// Results that existed earlier are gone.
     #[error(transparent)]
     Results(#[from] class::ResultsError),

@@ -3,17 +3,21 @@
 use std::collections::BTreeSet;
 use std::io;
 
-use super::entry::{Entry, Scorer, stream};
-use super::layout::APPLIED_RUBRICS;
-use super::ledger::{Ledger, Writer, describe_copy};
-use super::{
-    Attention, AttentionList, Class, CohortError, Concern, Row, Status, Student, export, grades,
-    page, review,
-};
-use super::{StudentId, storage};
+use super::StudentId;
+use super::{Attention, AttentionList, Class, CohortError, Concern, Row, Status, Student, export};
+use crate::disk::layout::APPLIED_RUBRICS;
+use crate::disk::ledger::{Ledger, Writer, describe_copy};
+use crate::disk::storage;
+use crate::scoring::entry::{Entry, Scorer, stream};
+use crate::scoring::review;
 use moulinette_course::catalog::Catalog;
 use moulinette_model::command_line;
 use moulinette_report::class::ClassPage;
+
+pub(crate) mod grades;
+mod heading;
+pub(crate) mod page;
+pub(crate) mod sync_reports;
 
 pub(super) const GRADES: &str = "grades.csv";
 pub(super) const PAGE: &str = "index.html";

@@ -9,7 +9,7 @@ use fs_err as fs;
 
 use crate::{Class, SIMILARITY_FOLDER};
 use moulinette_course::Course;
-use moulinette_course::translation::TranslationError;
+use moulinette_course::starters::translation::TranslationError;
 use moulinette_model::ids::ExerciseId;
 
 mod copydetect;

@@ -6,9 +6,9 @@
 use std::error::Error;
 use std::path::PathBuf;
 
-use super::entry::{self, Scorer};
 use super::export;
 use super::{Attention, AttentionList, ClassState, CohortError, Concern, Row, Status};
+use crate::scoring::entry::{self, Scorer};
 use moulinette_course::Course;
 use moulinette_course::catalog::Catalog;
 use moulinette_model::ids::ExerciseId;

@@ -7,12 +7,13 @@
 use std::fs::File;
 use std::path::Path;
 
-use super::change::Change;
-use super::layout::{APPLIED_RUBRICS, STATE_FILE};
-use super::materials::Materials;
 use super::{Attention, Class, ClassState, CohortError, Concern, CourseLink, Settings, export};
+use crate::class::materials::Materials;
+use crate::class::setting_change::Change;
+use crate::disk::layout::{APPLIED_RUBRICS, STATE_FILE};
 use moulinette_course::Course;
 
+mod announce;
 mod error;
 mod finish;
 mod hand_marks;

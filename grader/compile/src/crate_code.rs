@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use moulinette_course::Course;
-use moulinette_course::source_edit::{Patch, patch};
+use moulinette_course::rust::source_edit::{Patch, patch};
 use moulinette_course::suite::Suite;
 use moulinette_model::ids::ExerciseId;
 use moulinette_submission::modules;

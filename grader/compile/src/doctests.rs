@@ -12,8 +12,8 @@ use std::path::Path;
 use std::process::{Command, Stdio};
 
 use super::diagnostics::Message;
-use moulinette_course::extracted::{Example, Expectation};
 use moulinette_course::suite::Target;
+use moulinette_course::suite::extracted::{Example, Expectation};
 use moulinette_host::toolchain::Toolchain;
 
 mod rustdoc_output;

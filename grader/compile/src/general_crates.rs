@@ -118,7 +118,7 @@ fn possible_crate_names(text: &str) -> BTreeSet<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use moulinette_course::crates;
+    use moulinette_course::config::crates;
     use moulinette_course::testing::built_in_course;
     use moulinette_model::exercise::Exercise;
     use moulinette_submission::sources::Sources;

@@ -14,7 +14,7 @@ use nix::time::{ClockId, clock_gettime};
 use crate::macros::{self, Macros};
 use crate::units::{self, Merge, Placement, WorkMerge};
 use crate::{lints, shims};
-use moulinette_course::test_work::PLACEHOLDER;
+use moulinette_course::suite::test_work::PLACEHOLDER;
 use moulinette_model::exercise::Exercise;
 use moulinette_model::shim::Shim;
 use moulinette_submission::cfg::Cfg;

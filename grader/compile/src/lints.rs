@@ -12,7 +12,7 @@ use crate::context::{Context, PrepareError};
 use crate::programs::Compilations;
 use crate::reference::is_reference;
 use crate::rustc::{BuildError, Builder};
-use moulinette_course::lints;
+use moulinette_course::config::lint_tools;
 use moulinette_model::ids::CheckId;
 use moulinette_model::lint::{Lint, LintFinding, Tool, UNTOUCHED};
 use moulinette_model::locale::msg;
@@ -220,7 +220,7 @@ impl<'a> Linter<'a> {
 
     /// Returns the text of the course's settings file for `tool`, which is empty if there is none.
     fn settings(&self, tool: Tool) -> String {
-        lints::settings(&self.context.env.course, self.builder.exercise, tool)
+        lint_tools::settings(&self.context.env.course, self.builder.exercise, tool)
     }
 
     /// Returns the Rust paths of the items that any lint forbids, in the absolute form that
@@ -228,7 +228,7 @@ impl<'a> Linter<'a> {
     fn forbidden_paths(&self) -> Vec<String> {
         let written = self.lints.iter().flat_map(Lint::forbidden_paths);
         let crate_name = &self.builder.suite.crate_name;
-        let paths = written.map(|path| lints::absolute_path(path, crate_name));
+        let paths = written.map(|path| lint_tools::absolute_path(path, crate_name));
         Vec::from_iter(BTreeSet::from_iter(paths))
     }
 

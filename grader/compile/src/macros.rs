@@ -12,7 +12,7 @@
 
 use std::collections::BTreeSet;
 
-use moulinette_course::source_edit::{Patch, patch};
+use moulinette_course::rust::source_edit::{Patch, patch};
 use moulinette_submission::tokens::{Tokens, with_lexer};
 
 /// The macros of the standard prelude.

@@ -23,8 +23,8 @@ use super::rustc::{
 use super::scaffold::Parts;
 use super::suite::{self, Tests};
 use crate::rustc::is_test_data;
-use moulinette_course::listing::TargetKind;
 use moulinette_course::suite::Suite;
+use moulinette_course::suite::listing::TargetKind;
 use moulinette_host::scheduler::Stage;
 use moulinette_host::workdir::Workdir;
 use moulinette_model::exercise::Module;

@@ -15,7 +15,7 @@ use std::collections::BTreeMap;
 
 use moulinette_course::rust::cfg::Cfg;
 use moulinette_course::rust::items::{self, Item};
-use moulinette_course::source_edit::{Patch, instead, patch};
+use moulinette_course::rust::source_edit::{Patch, instead, patch};
 use moulinette_model::shim::Shim;
 
 /// Source texts by path.

@@ -9,7 +9,7 @@ use super::context::{Context, PrepareError};
 use super::macros::Macros;
 use super::rustc::{BuildError, Builder, Crates, NotCompiled, TestProgram};
 use super::{harness, reference, units};
-use moulinette_course::listing::{Listed, Listing, TargetKind};
+use moulinette_course::suite::listing::{Listed, Listing, TargetKind};
 use moulinette_course::suite::{Suite, Target};
 use moulinette_host::workdir::Workdir;
 use moulinette_model::run_results::RunResults;

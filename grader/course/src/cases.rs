@@ -9,9 +9,9 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 
 use crate::Course;
+use crate::checks::discovery::Header;
 use crate::checks::{self, acceptor};
 use crate::diagnostic::Diagnostic;
-use crate::discovery::Header;
 use moulinette_model::check::CheckInfo;
 use moulinette_model::command_line::quote;
 use moulinette_model::comparison::{CaseSettings, Comparison, Mode};

@@ -11,14 +11,15 @@ use moulinette_model::ids::ExerciseId;
 use moulinette_model::rules::CourseRules;
 
 mod assignments;
+mod calls;
 mod inputs;
 mod key;
 mod package;
 mod release;
 mod snapshot;
 
-pub use crate::assignment_part::{Part, Parts};
 pub use crate::exercise_key::exercise_key;
+pub use crate::files::assignment_part::{Part, Parts};
 pub use assignments::PartError;
 use inputs::{required_text, workspace_crates};
 pub use package::Package;

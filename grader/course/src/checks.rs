@@ -27,11 +27,11 @@ use std::ops::Range;
 use syn::spanned::Spanned;
 
 use crate::diagnostic::{Diagnostic, Location};
-use crate::discovery::Header;
-use crate::source_edit::bytes;
+use crate::rust::source_edit::bytes;
 use crate::{Course, Tree};
 use code::Code;
 use declarations::Declarations;
+use discovery::Header;
 use moulinette_model::exercise::{Budget, Exercise};
 use moulinette_model::ids::ExerciseId;
 
@@ -43,6 +43,7 @@ mod code;
 mod compiler_error;
 mod convert;
 mod declarations;
+pub mod discovery;
 mod driver;
 mod function;
 mod helpers;

@@ -5,11 +5,14 @@
 use moulinette_model::exercise::Exercise;
 
 mod adjustments;
+pub mod cargo_config;
 mod concepts;
 mod course;
+pub mod crates;
 mod dates;
 mod exercise;
 mod keys;
+pub mod lint_tools;
 mod lints;
 mod rubric;
 pub(crate) mod source;

@@ -91,7 +91,7 @@ pub(crate) fn shorten(digest: blake3::Hash) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::embedded::{Blob, Embedded};
+    use crate::files::embedded::{Blob, Embedded};
 
     #[test]
     fn prose_and_mutants_do_not_change_the_exercise_key() {

@@ -9,11 +9,17 @@ use std::sync::{Arc, OnceLock};
 use jiff::Timestamp;
 use walkdir::WalkDir;
 
+use super::Tree;
 use super::file_path::join;
-use super::handout::{Damaged, Handout};
 use super::manifest::{self, CargoManifest, Manifest};
-use super::parts::is_ignored;
-use super::{Tree, path_crates};
+use handout::{Damaged, Handout};
+use layout::is_ignored;
+
+pub(crate) mod assignment_part;
+pub mod embedded;
+pub mod handout;
+pub(crate) mod layout;
+pub(crate) mod path_crates;
 
 /// The folder of a checkout that holds the sample submissions.
 pub const SAMPLES: &str = "tests/submissions";

@@ -5,10 +5,16 @@
 use std::borrow::Cow;
 use std::path::Path;
 
-use crate::embedded::{Blob, Embedded};
+use crate::Tree;
+use crate::config::lint_tools;
+use crate::files::embedded::{Blob, Embedded};
+use crate::files::layout::PARTS;
+use crate::files::path_crates;
 use crate::files::{Course, CourseError, Origin, read_tree};
-use crate::parts::PARTS;
-use crate::{Tree, defaults, lints, path_crates};
+
+mod defaults;
+pub mod skeleton;
+mod version;
 
 /// The folders that a directory must have to be a course.
 const REQUIRED_PARTS: [&str; 3] = ["exercises", "reference", "rubrics"];
@@ -54,7 +60,7 @@ impl Course {
 
         // Also read the settings of clippy and rustfmt, and the crates that manifests depend on by
         // path.
-        for name in lints::ROOT_FILES {
+        for name in lint_tools::ROOT_FILES {
             let path = root.join(name);
             if path.is_file() {
                 files.append(&mut read_tree(root, &path)?);

@@ -10,6 +10,9 @@
 pub mod cfg;
 pub mod fields;
 pub mod imports;
+pub mod item_path;
 pub mod items;
+pub mod module_tree;
 pub mod modules;
+pub mod source_edit;
 pub mod tokens;

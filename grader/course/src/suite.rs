@@ -8,28 +8,33 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
+use super::Course;
 use super::cases::Case;
 use super::diagnostic::Diagnostic;
-use super::extracted::{Example, UnitTests};
-use super::listing::{Listed, Listing, TargetKind};
 use super::rust::cfg::{Cfg, host_triple};
-use super::test_work::{CrateFiles, TestWork};
-use super::{Course, discovery};
+use crate::checks::discovery;
+use extracted::{Example, UnitTests};
+use listing::{Listed, Listing, TargetKind};
 use moulinette_model::advise;
 use moulinette_model::cargo_config::CargoConfig;
 use moulinette_model::check::CheckInfo;
 use moulinette_model::exercise::Exercise;
 use moulinette_model::ids::{CheckId, ExerciseId};
+use test_work::{CrateFiles, TestWork};
 
 mod cases;
 mod checks;
 mod cut;
 mod dependencies;
+pub mod extracted;
+pub mod file_use;
 mod files;
+pub mod listing;
 mod places;
 mod skip;
 mod targets;
 mod test_index;
+pub mod test_work;
 mod undecided;
 
 pub use checks::COMPILES;
@@ -71,7 +76,7 @@ pub struct Suite {
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub work: BTreeSet<String>,
     /// The paths of the files of integration tests in which students write code. `files` has only
-    /// the course's part of such a file. See [`crate::test_work`].
+    /// the course's part of such a file. See [`crate::suite::test_work`].
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub work_files: BTreeSet<String>,
     /// The root files of the integration tests that have one of the `work_files` as a module.

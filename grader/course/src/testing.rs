@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use std::sync::LazyLock;
 
 use crate::Course;
-use crate::embedded::Blob;
+use crate::files::embedded::Blob;
 
 pub mod module_layouts;
 

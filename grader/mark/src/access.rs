@@ -11,7 +11,7 @@ use crate::links;
 use crate::marker::{Marker, Role};
 use crate::public_url::PublicUrl;
 use crate::token::Token;
-use moulinette_cohort::marking::{Links, MarkerName};
+use moulinette_cohort::decisions::marking::{Links, MarkerName};
 
 /// The names under which a browser may reach the server without a proxy.
 const LOOPBACK_HOSTS: [&str; 3] = ["127.0.0.1", "localhost", "[::1]"];

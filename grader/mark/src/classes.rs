@@ -11,8 +11,9 @@ use serde_json::{Value, json};
 use crate::http::{Server, describe_failure};
 use crate::marker::Marker;
 use crate::session::{CallError, Open, OpenError, Options, Session};
-use moulinette_cohort::marking::{Links, Marking};
-use moulinette_cohort::{CohortError, folder};
+use moulinette_cohort::CohortError;
+use moulinette_cohort::class::folder;
+use moulinette_cohort::decisions::marking::{Links, Marking};
 
 /// The classes that one server offers: a single class, or all classes of a folder.
 pub struct Classes {

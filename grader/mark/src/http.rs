@@ -28,7 +28,7 @@ use crate::marker::Marker;
 use crate::rate_limit::{OpenCall, RateLimiter};
 use crate::token::Token;
 use crate::{assets, links};
-use moulinette_cohort::marking::{Links, MarkerName};
+use moulinette_cohort::decisions::marking::{Links, MarkerName};
 
 /// The largest head of a request, in bytes. It leaves room for the cookies of other applications.
 const MAX_HEAD_BYTES: usize = 64 << 10;

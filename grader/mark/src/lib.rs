@@ -1,6 +1,7 @@
 //! Serves the page on which markers read and mark the work of a class.
 //!
-//! The marks themselves are kept by [`moulinette_cohort::marking`]. A request passes through:
+//! The marks themselves are kept by [`moulinette_cohort::decisions::marking`]. A request passes
+//! through:
 //!
 //! | Step | Module |
 //! |---|---|

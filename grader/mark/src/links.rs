@@ -6,7 +6,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use crate::public_url::PublicUrl;
 use crate::token::Token;
-use moulinette_cohort::marking::{Links, MarkerName};
+use moulinette_cohort::decisions::marking::{Links, MarkerName};
 
 /// The file that has the links of a class, with a copy of the links as they were last read.
 pub(crate) struct LinksFile {

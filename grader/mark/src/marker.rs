@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 
-use moulinette_cohort::marking::MarkerName;
+use moulinette_cohort::decisions::marking::MarkerName;
 
 /// The marker whose token a request carries.
 #[derive(Debug, Clone, PartialEq, Eq)]

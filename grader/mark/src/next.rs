@@ -9,7 +9,7 @@ use serde::Deserialize;
 
 use crate::roster::Keys;
 use moulinette_cohort::CohortError;
-use moulinette_cohort::marking::{MarkersByStudent, Marking, Stage};
+use moulinette_cohort::decisions::marking::{MarkersByStudent, Marking, Stage};
 
 /// A page's request for the next student to mark. Students are named by their keys.
 #[derive(Deserialize)]

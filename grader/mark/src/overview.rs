@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde_json::{Value, json};
 
 use crate::roster;
-use moulinette_cohort::marking::{Marking, Stage};
+use moulinette_cohort::decisions::marking::{Marking, Stage};
 use moulinette_cohort::{CohortError, Concern, Status};
 
 /// Returns the numbers of uploads and of unmarked uploads, and the students who need a decision.

@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
-use moulinette_cohort::marking::MarkerName;
+use moulinette_cohort::decisions::marking::MarkerName;
 
 /// The least average time between two requests of a marker.
 const INTERVAL: Duration = Duration::from_millis(10);

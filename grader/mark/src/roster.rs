@@ -8,8 +8,8 @@ use std::collections::{BTreeMap, HashMap};
 use serde::Serialize;
 
 use moulinette_cohort::CohortError;
-use moulinette_cohort::marking::RequestError;
-use moulinette_cohort::marking::{Progress, Stage};
+use moulinette_cohort::decisions::marking::RequestError;
+use moulinette_cohort::decisions::marking::{Progress, Stage};
 use moulinette_report::escape;
 
 /// The number of hexadecimal digits in a key.

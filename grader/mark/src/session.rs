@@ -12,8 +12,8 @@ use crate::marker::{Marker, Role};
 use crate::next::{Choice, Search};
 use crate::roster::{self, Keys};
 use crate::{overview, summary, views};
-use moulinette_cohort::marking::{DeductionEdit, Edit, MarkerName, Marking};
-use moulinette_cohort::marking::{MarkersByStudent, Presence, RequestNumber};
+use moulinette_cohort::decisions::marking::{DeductionEdit, Edit, MarkerName, Marking};
+use moulinette_cohort::decisions::marking::{MarkersByStudent, Presence, RequestNumber};
 use moulinette_cohort::{AdjustmentEdit, CohortError};
 
 /// The settings of the server.

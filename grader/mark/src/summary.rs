@@ -4,7 +4,7 @@ use serde_json::{Value, json};
 
 use crate::marker::Role;
 use moulinette_cohort::MarkSoFar;
-use moulinette_cohort::marking::Marking;
+use moulinette_cohort::decisions::marking::Marking;
 use moulinette_report::{escape, markup};
 
 /// Returns the statement of each exercise as HTML, by the exercise's ID.

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use serde_json::{Value, json};
 
 use crate::roster::Member;
-use moulinette_cohort::marking::{
+use moulinette_cohort::decisions::marking::{
     CriterionMarks, Deduction, ExerciseFiles, File, LeftOut, ManualCriterion, Marks, Work,
 };
 use moulinette_report::{escape, markup, results};

@@ -9,7 +9,7 @@ use crate::fetch;
 use crate::memory::Memory;
 use crate::snapshot::Snapshot;
 use crate::{Connection, Host, SyncError};
-use moulinette_cohort::synced;
+use moulinette_cohort::class::synced;
 use moulinette_cohort::{Class, Stamp, StudentId, Upload};
 use moulinette_course::catalog::Catalog;
 

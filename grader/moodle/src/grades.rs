@@ -8,8 +8,8 @@ use std::path::Path;
 use crate::memory::Memory;
 use crate::snapshot::Snapshot;
 use crate::{Connection, Log, SyncError};
+use moulinette_cohort::class::synced::Participant;
 use moulinette_cohort::export::{Decision, SentGrades, ShownGrade, Withheld};
-use moulinette_cohort::synced::Participant;
 use moulinette_cohort::{Row, StudentId};
 
 mod plan;

@@ -11,7 +11,7 @@ use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
 use crate::{Address, SyncError, Token};
-use moulinette_cohort::synced;
+use moulinette_cohort::class::synced;
 use moulinette_model::advise;
 
 /// The file that describes the damage that a write has done. Nothing is sent while it exists.

@@ -7,7 +7,8 @@ use std::time::Duration;
 use crate::exchange::{Depth, Exchange};
 use crate::memory::{self, Memory};
 use crate::{Address, Connection, Host, Log, Sending, SyncError, Token};
-use moulinette_cohort::{Class, folder};
+use moulinette_cohort::Class;
+use moulinette_cohort::class::folder;
 
 mod unattended;
 

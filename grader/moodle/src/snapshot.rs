@@ -8,8 +8,8 @@ use jiff::{SignedDuration, Timestamp};
 use crate::answers::{self, Flags, GradeItem, Person, Submission};
 use crate::record::{self, Grades, OVERLAP, RELEASED, Record};
 use crate::{Connection, SyncError};
+use moulinette_cohort::class::synced::Participant;
 use moulinette_cohort::export::ShownGrade;
-use moulinette_cohort::synced::Participant;
 use moulinette_cohort::{Stage, Stamp};
 
 /// The owner of the work of all students who are in no group, or in several.

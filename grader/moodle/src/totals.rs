@@ -7,7 +7,8 @@ use crate::grades::{Sender, Sending};
 use crate::memory::Memory;
 use crate::snapshot::Snapshot;
 use crate::{Connection, Log, SyncError};
-use moulinette_cohort::{Row, Stage, export, synced};
+use moulinette_cohort::class::synced;
+use moulinette_cohort::{Row, Stage, export};
 
 /// Lists the grades that the `rows` of the term in `dir` would give in the assignment of `moodle`.
 /// Sends the grades and the statements if `sending` says so.

@@ -14,7 +14,7 @@ use moulinette_authoring::verify::samples::to_sources;
 use moulinette_authoring::verify::{mutants, score_results};
 use moulinette_course::Course;
 use moulinette_course::catalog::Package;
-use moulinette_course::test_work::TestWork;
+use moulinette_course::suite::test_work::TestWork;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::points::Points;
 use moulinette_model::rules::CourseRules;

@@ -12,7 +12,7 @@ use toml::{Table, Value};
 use super::AdoptError;
 use super::crates::Pair;
 use super::error::CrateError;
-use moulinette_course::cargo_config;
+use moulinette_course::config::cargo_config;
 use moulinette_course::rust::cfg::Cfg;
 use moulinette_model::cargo_config::{CargoConfig, Variable};
 use moulinette_submission::cfg::host_triple;

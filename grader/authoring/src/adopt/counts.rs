@@ -7,7 +7,7 @@ use crate::unknown_items::UnknownItems;
 use crate::verify::lazy::Best;
 use moulinette_course::Course;
 use moulinette_course::catalog::Package;
-use moulinette_course::listing::TargetKind;
+use moulinette_course::suite::listing::TargetKind;
 use moulinette_model::ids::CheckId;
 
 /// The numbers of an exercise's tests, and the other results of its trial that the summary shows.

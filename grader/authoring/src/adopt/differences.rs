@@ -8,9 +8,9 @@ use std::collections::BTreeMap;
 use super::Files;
 use super::crate_copy::is_test_file;
 use super::crates::Crate;
-use moulinette_course::item_path::join;
+use moulinette_course::rust::item_path::join;
 use moulinette_course::rust::tokens::compact;
-use moulinette_course::test_work::TestWork;
+use moulinette_course::suite::test_work::TestWork;
 use moulinette_submission::cfg::{Cfg, has_test_attribute};
 use moulinette_submission::modules::{self, Module};
 

@@ -19,9 +19,10 @@ use super::ids::Name;
 use super::new_exercise::NewExercise;
 use super::{AdoptError, Files};
 use crate::written;
-use moulinette_course::embedded::Blob;
-use moulinette_course::portable_manifest::PortableManifest;
-use moulinette_course::{Course, catalog, skeleton};
+use moulinette_course::files::embedded::Blob;
+use moulinette_course::loading::skeleton;
+use moulinette_course::starters::portable_manifest::PortableManifest;
+use moulinette_course::{Course, catalog};
 use moulinette_model::ids::{CheckId, ExerciseId};
 
 mod checks;

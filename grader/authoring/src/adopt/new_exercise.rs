@@ -26,7 +26,7 @@ use super::{
     standalone_manifest, work_in_tests,
 };
 use moulinette_compile::kit::Original;
-use moulinette_course::skeleton;
+use moulinette_course::loading::skeleton;
 use moulinette_model::ids::ExerciseId;
 
 mod copier;

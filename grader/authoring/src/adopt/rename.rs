@@ -12,7 +12,7 @@ use super::crates::{Crate, Pair};
 use super::differences::rust_texts;
 use moulinette_course::manifest::{DependencyKind, Manifest, TargetList};
 use moulinette_course::rust::cfg::Cfg;
-use moulinette_course::source_edit::patch;
+use moulinette_course::rust::source_edit::patch;
 use moulinette_submission::modules;
 use moulinette_submission::tokens::{Kind, Tokens, with_lexer};
 

@@ -13,8 +13,8 @@
 use super::Files;
 use moulinette_course::catalog::Package;
 use moulinette_course::file_path::is_in_secret_folder;
-use moulinette_course::file_use::is_kept_by_test_crate;
-use moulinette_course::test_work::TestWork;
+use moulinette_course::suite::file_use::is_kept_by_test_crate;
+use moulinette_course::suite::test_work::TestWork;
 use moulinette_submission::sources::words;
 
 /// The files that were taken out of the starter's `tests/`, by path in the crate.

@@ -21,7 +21,7 @@ use super::error::TestsError;
 use super::{AdoptError, Files, rename, standalone_manifest};
 use moulinette_course::manifest::{Manifest, TargetList};
 use moulinette_course::rust::cfg::Cfg;
-use moulinette_course::source_edit::patch;
+use moulinette_course::rust::source_edit::patch;
 use moulinette_submission::modules;
 
 mod dependencies;

@@ -14,7 +14,7 @@ use super::file_tree::read_files;
 use super::rename::literals;
 use super::{AdoptError, Files};
 use moulinette_course::rust::cfg::Cfg;
-use moulinette_course::source_edit::{Patch, patch};
+use moulinette_course::rust::source_edit::{Patch, patch};
 use moulinette_submission::modules::{self, Module};
 
 /// The texts of Rust files, by path in their crate.

@@ -15,7 +15,7 @@ use crate::verify::lazy;
 use moulinette_compile::reference;
 use moulinette_course::Course;
 use moulinette_course::catalog::{Catalog, Package};
-use moulinette_course::listing::Listing;
+use moulinette_course::suite::listing::Listing;
 use moulinette_engine::grade::{self, Build, BuildMode, BuildStage, Grader, listing};
 use moulinette_model::ids::CheckId;
 use moulinette_model::run_results::{CheckRecord, RunResults};

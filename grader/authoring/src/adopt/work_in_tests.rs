@@ -4,7 +4,7 @@ use super::Files;
 use super::crates::Crate;
 use crate::test_merge::replace_tests;
 use moulinette_course::rust::cfg::Cfg;
-use moulinette_course::test_work::{CrateFiles, Roots, TestWork};
+use moulinette_course::suite::test_work::{CrateFiles, Roots, TestWork};
 
 /// Compares the test code in the starter's files with that in the solution's files. The
 /// crate `solution` supplies the root files of the tests.

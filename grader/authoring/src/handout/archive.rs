@@ -12,7 +12,7 @@ use sha2::{Digest, Sha256};
 
 use super::HandoutError;
 use super::writer::check_interrupt;
-use moulinette_course::handout::Handout;
+use moulinette_course::files::handout::Handout;
 
 /// The only top-level folder of an archive.
 pub const FOLDER: &str = "moulinette-handout";

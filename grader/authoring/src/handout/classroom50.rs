@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 use serde_json::json;
 
 use super::archive;
-use moulinette_course::handout::Handout;
+use moulinette_course::files::handout::Handout;
 
 /// Writes `autograder.py` for Classroom 50 beside the `archive` of `handout`, and returns the
 /// script's path. The script downloads the handout from `url`, accepts only this archive, and

@@ -4,8 +4,8 @@ use std::io;
 
 use crate::leaks::Leaks;
 use moulinette_course::catalog::Invalid;
-use moulinette_course::handout::Damaged;
-use moulinette_course::portable_manifest::SolutionCrate;
+use moulinette_course::files::handout::Damaged;
+use moulinette_course::starters::portable_manifest::SolutionCrate;
 use moulinette_host::glibc::ObjdumpError;
 use moulinette_model::advise;
 use moulinette_model::ids::ExerciseId;

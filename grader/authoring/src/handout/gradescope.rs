@@ -9,7 +9,7 @@ use zip::{CompressionMethod, ZipWriter};
 
 use super::{HandoutError, archive};
 use crate::repository::settings;
-use moulinette_course::handout::Handout;
+use moulinette_course::files::handout::Handout;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::language::Language;
 use moulinette_model::points::Points;

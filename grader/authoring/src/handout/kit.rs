@@ -8,7 +8,7 @@ use super::writer::Writer;
 use crate::leaks;
 use moulinette_compile::kit::{ExerciseKit, published};
 use moulinette_course::catalog::Package;
-use moulinette_course::handout::Options;
+use moulinette_course::files::handout::Options;
 use moulinette_model::ids::ExerciseId;
 
 /// Copies the compiled files of an exercise's kit into the handout, and writes the kit's index.

@@ -2,7 +2,7 @@
 
 use super::HandoutError;
 use moulinette_course::catalog::Package;
-use moulinette_course::handout::Options;
+use moulinette_course::files::handout::Options;
 use moulinette_model::ids::{CheckId, CheckKind};
 
 /// Returns the exercise `whole` without the checks that the handout's `options` leave out, and with

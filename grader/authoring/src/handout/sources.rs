@@ -7,10 +7,12 @@ use super::writer::Writer;
 use crate::repository::lockfile;
 use crate::statement;
 use crate::test_merge::starter_with_tests;
+use moulinette_course::Course;
 use moulinette_course::catalog::Package;
-use moulinette_course::portable_manifest::PortableManifest;
-use moulinette_course::published_starters;
-use moulinette_course::{Course, crates, lints, translation};
+use moulinette_course::config::{crates, lint_tools};
+use moulinette_course::starters::portable_manifest::PortableManifest;
+use moulinette_course::starters::published_starters;
+use moulinette_course::starters::translation;
 use moulinette_model::language::Language;
 use moulinette_model::lint::Tool;
 
@@ -60,7 +62,7 @@ pub(super) fn write_exercise(
     }
     for tool in Tool::needed_by(package.lints()) {
         let path = format!("{folder}/{}", tool.settings_file());
-        out.write_course_file(&path, lints::settings(course, id, tool))?;
+        out.write_course_file(&path, lint_tools::settings(course, id, tool))?;
     }
 
     if package.lints().next().is_some()

@@ -9,7 +9,7 @@ use super::passages::{Passages, normalize};
 use moulinette_compile::crate_code::CrateCode;
 use moulinette_compile::kit::ExerciseKit;
 use moulinette_course::catalog::Package;
-use moulinette_course::portable_manifest::PortableManifest;
+use moulinette_course::starters::portable_manifest::PortableManifest;
 use moulinette_course::{Course, cases};
 
 /// The prefixes of the names of the files in `exercises/ID/` that are shown to students or compiled

@@ -10,7 +10,7 @@ use super::find;
 use crate::adopt::{Files, write};
 use moulinette_course::Course;
 use moulinette_course::catalog::{Catalog, Package};
-use moulinette_course::embedded::Blob;
+use moulinette_course::files::embedded::Blob;
 use moulinette_course::testing::built_in_course;
 
 const MANIFEST: &str = "[package]\nname = 'lab'\nedition = '2024'\n";

@@ -5,7 +5,7 @@
 
 use super::unit_tests::Texts;
 use crate::test_merge::DOCTESTS_DECLARATION;
-use moulinette_course::extracted::{Example, Expectation};
+use moulinette_course::suite::extracted::{Example, Expectation};
 use moulinette_course::suite::{Suite, Target};
 use moulinette_model::locale::tr;
 use moulinette_submission::modules::parent;

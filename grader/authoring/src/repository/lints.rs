@@ -8,8 +8,9 @@ use std::collections::BTreeSet;
 use toml_edit::{DocumentMut, InlineTable, Item, Table};
 
 use super::Files;
+use moulinette_course::Course;
 use moulinette_course::catalog::Package;
-use moulinette_course::{Course, lints};
+use moulinette_course::config::lint_tools;
 use moulinette_model::lint::{Lint, Tool};
 
 /// The names of clippy's lint groups. In a manifest, a group needs a lower priority than the single
@@ -55,16 +56,16 @@ pub(super) fn configure(course: &Course, package: &Package, files: &mut Files) {
     let mut forbidden_paths = BTreeSet::new();
     for lint in &crate_wide_lints {
         for path in lint.forbidden_paths() {
-            forbidden_paths.insert(lints::absolute_path(path, &package.suite.crate_name));
+            forbidden_paths.insert(lint_tools::absolute_path(path, &package.suite.crate_name));
         }
     }
     let forbidden_paths = Vec::from_iter(forbidden_paths);
 
     // Even an empty settings file is written, since it overrides the files in the folders above.
     for tool in tools {
-        let mut text = lints::settings(course, id, tool);
+        let mut text = lint_tools::settings(course, id, tool);
         if tool == Tool::Clippy {
-            text = lints::disallow(&text, &forbidden_paths);
+            text = lint_tools::disallow(&text, &forbidden_paths);
         }
         files.insert(format!("{id}/{}", tool.settings_file()), text.into_bytes());
     }
@@ -110,16 +111,16 @@ fn levels(course_lints: &[&Lint], has_forbidden_paths: bool) -> Table {
     let mut entries = vec![("all".to_owned(), "allow")];
     for lint in course_lints {
         for name in &lint.except {
-            entries.push((lints::clippy_name(name), "allow"));
+            entries.push((lint_tools::clippy_name(name), "allow"));
         }
     }
     for lint in course_lints {
         for name in &lint.clippy {
-            entries.push((lints::clippy_name(name), "warn"));
+            entries.push((lint_tools::clippy_name(name), "warn"));
         }
     }
     if has_forbidden_paths {
-        for name in lints::DISALLOWING_LINTS {
+        for name in lint_tools::DISALLOWING_LINTS {
             entries.push((name.to_owned(), "warn"));
         }
     }

@@ -7,12 +7,13 @@ use super::unit_tests::{self, Texts};
 use super::{Files, RepositoryError, doctests, lints, workspace};
 use crate::statement;
 use crate::test_merge::{TestMerge, starter_with_tests};
+use moulinette_course::Course;
 use moulinette_course::catalog::{Catalog, Package};
-use moulinette_course::listing::TargetKind;
-use moulinette_course::portable_manifest::PortableManifest;
+use moulinette_course::config::cargo_config;
+use moulinette_course::starters::portable_manifest::PortableManifest;
+use moulinette_course::starters::translation::Translation;
+use moulinette_course::suite::listing::TargetKind;
 use moulinette_course::suite::{Suite, Test};
-use moulinette_course::translation::Translation;
-use moulinette_course::{Course, cargo_config};
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale::{self, tr};
 

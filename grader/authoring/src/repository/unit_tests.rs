@@ -5,12 +5,12 @@
 use std::collections::BTreeMap;
 
 use crate::test_merge::{INDENT, TestMerge};
-use moulinette_course::extracted::TestItem;
-use moulinette_course::item_path::join;
-use moulinette_course::listing::Listed;
-use moulinette_course::module_tree::other_module_file;
-use moulinette_course::source_edit::patch;
+use moulinette_course::rust::item_path::join;
+use moulinette_course::rust::module_tree::other_module_file;
+use moulinette_course::rust::source_edit::patch;
 use moulinette_course::suite::Suite;
+use moulinette_course::suite::extracted::TestItem;
+use moulinette_course::suite::listing::Listed;
 use moulinette_submission::cfg::Cfg;
 use moulinette_submission::modules::{self, Module};
 

@@ -5,7 +5,7 @@ use std::path::Path;
 
 use moulinette_course::Course;
 use moulinette_course::manifest::{Manifest, TargetList};
-use moulinette_course::portable_manifest::PortableManifest;
+use moulinette_course::starters::portable_manifest::PortableManifest;
 use moulinette_model::ids::ExerciseId;
 
 /// The folder for the course's path crates. It is hidden, so that no path crate is mistaken for an

@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::mem;
 
 use super::definitions;
-use moulinette_course::source_edit::patch;
+use moulinette_course::rust::source_edit::patch;
 use moulinette_model::run_results::CompileError;
 use moulinette_submission::sources::{Sources, words};
 use moulinette_submission::tokens::{Kind, Tokens, with_lexer};

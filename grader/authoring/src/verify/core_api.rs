@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-use moulinette_course::item_path::join;
 use moulinette_course::rust::cfg::Cfg;
+use moulinette_course::rust::item_path::join;
 use moulinette_course::rust::items::{self, Item};
 use moulinette_course::rust::tokens::words;
 use moulinette_submission::load::Sources;

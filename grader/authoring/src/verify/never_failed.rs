@@ -67,7 +67,7 @@ mod tests {
     use crate::samples;
     use crate::verify::mutants;
     use moulinette_course::catalog::Catalog;
-    use moulinette_course::embedded::{Blob, Embedded};
+    use moulinette_course::files::embedded::{Blob, Embedded};
 
     #[test]
     fn only_a_mutant_or_a_sample_that_names_a_check_fails_it() {

@@ -13,7 +13,7 @@ use super::warnings::Warning;
 use crate::samples;
 use moulinette_course::Course;
 use moulinette_course::catalog::Package;
-use moulinette_course::test_work::TestWork;
+use moulinette_course::suite::test_work::TestWork;
 use moulinette_model::check::CheckInfo;
 use moulinette_model::ids::{CheckId, ExerciseId};
 use moulinette_model::rules::CourseRules;

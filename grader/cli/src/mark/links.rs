@@ -6,7 +6,7 @@ use std::path::Path;
 use clap::Args;
 
 use crate::{CliError, output};
-use moulinette_cohort::marking::{Links, MarkerName};
+use moulinette_cohort::decisions::marking::{Links, MarkerName};
 use moulinette_mark::PublicUrl;
 use moulinette_model::advise;
 

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use crate::{CliError, Common, class_course, update};
-use moulinette_cohort::marking::{FileTimes, Marking};
+use moulinette_cohort::decisions::marking::{FileTimes, Marking};
 use moulinette_cohort::{Class, CourseLink, Materials, Update};
 use moulinette_course::catalog::Catalog;
 use moulinette_model::advise;

@@ -9,7 +9,8 @@ use std::time::Duration;
 
 use crate::applied_course::{self, AppliedCourse, GradingArgs};
 use crate::{CliError, Common, class_course, class_folder, session};
-use moulinette_cohort::{Class, Rubrics, Settings, Upload, folder};
+use moulinette_cohort::class::folder;
+use moulinette_cohort::{Class, Rubrics, Settings, Upload};
 use moulinette_course::Course;
 use moulinette_course::catalog::{Catalog, read_rules};
 use moulinette_engine::grade::Grader;

@@ -4,7 +4,7 @@ use std::io;
 use std::path::PathBuf;
 
 use crate::StudentId;
-use crate::layout::{HAND_MARKS, STATE_FILE};
+use crate::disk::layout::{HAND_MARKS, STATE_FILE};
 use moulinette_model::advise;
 
 /// An argument names a class, or a part of a class, that cannot be used.

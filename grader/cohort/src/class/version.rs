@@ -5,8 +5,9 @@ use std::path::Path;
 use serde::Deserialize;
 
 use super::{Class, ClassError};
-use crate::layout::STATE_FILE;
-use crate::{CohortError, storage};
+use crate::CohortError;
+use crate::disk::layout::STATE_FILE;
+use crate::disk::storage;
 
 /// The keys of a stored state that tell which version of moulinette wrote the state.
 #[derive(Deserialize)]

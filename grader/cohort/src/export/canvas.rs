@@ -5,8 +5,8 @@ use std::path::Path;
 
 use super::recipients::{self, Recipients, Refusal, Table};
 use super::{Filled, Withheld};
-use crate::roster::{RosterError, canvas_assignment};
-use crate::sheet::{self, Sheet, SheetError, is_one_of};
+use crate::disk::sheet::{self, Sheet, SheetError, is_one_of};
+use crate::uploads::roster::{RosterError, canvas_assignment};
 use crate::{CohortError, Row};
 use moulinette_model::points::Points;
 

@@ -1,9 +1,9 @@
 //! Facts in the LMS that may contradict a student's mark: a grade that a teacher gave or cleared
 //! there, a lock, an override or an excuse.
 //!
-//! A teacher's grade in Moodle normally [becomes the mark](crate::teachers_grades), which settles
-//! such a *dispute*. Until a dispute is settled, the class lists the student, and the student gets
-//! no grade and no total for the term.
+//! A teacher's grade in Moodle normally [becomes the mark](crate::class::teachers_grades), which
+//! settles such a *dispute*. Until a dispute is settled, the class lists the student, and the
+//! student gets no grade and no total for the term.
 
 use std::collections::BTreeSet;
 
@@ -11,8 +11,9 @@ use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
 use super::read_disputes;
-use crate::teachers_grades::convert_to_mark;
-use crate::{Attention, Class, CohortError, Concern, Row, Status, StudentId, adjustments};
+use crate::class::teachers_grades::convert_to_mark;
+use crate::decisions::adjustments;
+use crate::{Attention, Class, CohortError, Concern, Row, Status, StudentId};
 use moulinette_model::exact::Exact;
 use moulinette_model::rules::CourseRules;
 

@@ -12,8 +12,8 @@ use zip::write::SimpleFileOptions;
 use super::moodle::moodle_author;
 use super::recipients::Recipients;
 use super::{Withheld, Worksheet};
-use crate::matching::spellings;
-use crate::moodle::GROUP;
+use crate::uploads::matching::spellings;
+use crate::uploads::worksheet_wording::GROUP;
 use crate::{Row, Student};
 
 /// A function that renders the HTML report on a student's work. Its second argument lists the

@@ -13,9 +13,10 @@ use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
 use super::disputes::{Cause, Dispute};
-use crate::storage::{self, Format, Remedy};
-use crate::teachers_grades::convert_to_mark;
-use crate::{CohortError, Row, StudentId, sheet};
+use crate::class::teachers_grades::convert_to_mark;
+use crate::disk::sheet;
+use crate::disk::storage::{self, Format, Remedy};
+use crate::{CohortError, Row, StudentId};
 use moulinette_model::points::Points;
 
 /// The exports of one class or term to one LMS.

@@ -8,13 +8,13 @@ use jiff::tz::TimeZone;
 
 use super::recipients::{self, Recipients, Refusal, Table};
 use super::{Filled, Withheld};
-use crate::matching::spellings;
-use crate::moodle::{
+use crate::disk::sheet::{self, Sheet, SheetError};
+use crate::uploads::matching::spellings;
+use crate::uploads::roster::{Line, RosterError};
+use crate::uploads::worksheet_wording::{
     EDITABLE, EMAIL, GRADE, GRADED_AT, GROUP, IDENTIFIER, MAXIMUM, NAME, STATUS, SUBMITTED_AT,
     WORKFLOW,
 };
-use crate::roster::{Line, RosterError};
-use crate::sheet::{self, Sheet, SheetError};
 use crate::{Author, CohortError, Platform, Row, Student};
 use moulinette_model::points::Points;
 

@@ -13,10 +13,11 @@ use super::disputes::Cause;
 use super::history::{History, LmsGrade};
 use super::recipients::{self, Refusal};
 use super::{Dispute, SERVICES, Withheld};
-use crate::moodle::Stage;
-use crate::roster::Line;
-use crate::synced::Participant;
-use crate::{CohortError, Concern, Row, Student, StudentId, matching};
+use crate::class::synced::Participant;
+use crate::uploads::matching;
+use crate::uploads::roster::Line;
+use crate::uploads::worksheet_wording::Stage;
+use crate::{CohortError, Concern, Row, Student, StudentId};
 use moulinette_model::points::Points;
 
 /// The grades that a class or a term has sent to one assignment in Moodle.

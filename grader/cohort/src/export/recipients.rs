@@ -10,13 +10,12 @@ use jiff::tz::TimeZone;
 use super::disputes::{self, Cause, WITHDRAWN};
 use super::history::{History, LmsGrade, Standing};
 use super::{Dispute, Filled, Withheld};
-use crate::matching::{self, NoCertainLine};
-use crate::moodle::{EDITABLE, GRADED_AT, GROUP, SUBMITTED_AT, Stage};
-use crate::roster::{self, Line, RosterError};
-use crate::sheet::{self, Sheet};
-use crate::{
-    Attention, CohortError, Concern, Row, Status, Student, StudentId, ledger, safe_cell, time,
-};
+use crate::disk::sheet::{self, Sheet};
+use crate::disk::{ledger, time};
+use crate::uploads::matching::{self, NoCertainLine};
+use crate::uploads::roster::{self, Line, RosterError};
+use crate::uploads::worksheet_wording::{EDITABLE, GRADED_AT, GROUP, SUBMITTED_AT, Stage};
+use crate::{Attention, CohortError, Concern, Row, Status, Student, StudentId, safe_cell};
 use moulinette_model::exact::Exact;
 use moulinette_model::points::Points;
 

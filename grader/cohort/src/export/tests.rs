@@ -5,8 +5,9 @@ use std::collections::BTreeMap;
 use jiff::tz::{TimeZone, offset};
 
 use super::*;
-use crate::matching::tests::{roster, upload};
-use crate::{Platform, Row, Status, Student, Upload, matching};
+use crate::uploads::matching;
+use crate::uploads::matching::tests::{roster, upload};
+use crate::{Platform, Row, Status, Student, Upload};
 use moulinette_model::points::Points;
 
 mod rounds;

@@ -10,11 +10,12 @@ use tempfile::TempDir;
 
 use super::model::{Command, Handed, Marks, Policy, STUDENTS};
 use super::{OPERATIONS_LEFT, OWN_FILE};
+use crate::class::history;
 use crate::{Author, Class, CohortError, Completion, Download, Found, Partition, Record, Roster};
-use crate::{Settings, Update, Upload, history};
+use crate::{Settings, Update, Upload};
 use moulinette_course::Course;
 use moulinette_course::catalog::{Catalog, Package};
-use moulinette_course::listing::{Listed, Listing, TargetKind};
+use moulinette_course::suite::listing::{Listed, Listing, TargetKind};
 use moulinette_engine::grade::{ExerciseRun, Grading};
 use moulinette_model::result::ExerciseDigests;
 use moulinette_model::run_results::{CheckRecord, RunResults};
@@ -50,7 +51,7 @@ pub fn course(exercises: &[&str], rubrics: &[(&str, String)]) -> Course {
 
     let mut course = Course::read(
         fixture.0.path(),
-        moulinette_course::embedded::Blob::default(),
+        moulinette_course::files::embedded::Blob::default(),
     )
     .unwrap();
     for id in exercises.iter().copied().map(exercise_id) {

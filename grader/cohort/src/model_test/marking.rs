@@ -7,7 +7,7 @@ use jiff::tz::TimeZone;
 use serde_json::{Value, json};
 
 use super::fixture::{self, Fixture};
-use crate::marking::{DeductionEdit, Marking, Stage};
+use crate::decisions::marking::{DeductionEdit, Marking, Stage};
 use crate::{Author, Class, CohortError, Download, Found, Roster, Settings, Update};
 use moulinette_course::Course;
 use moulinette_score::testing::exercise_id;
@@ -127,7 +127,7 @@ impl Site {
         let class = Class::open(&self.fixture.path("class")).unwrap();
         let catalog = (*fixture::read_catalog(&self.course)).clone();
         let materials = crate::Materials::new(&class, &self.course, &catalog, |_| String::new());
-        let file_times = crate::marking::FileTimes::read(&class.dir);
+        let file_times = crate::decisions::marking::FileTimes::read(&class.dir);
         Marking::open(class, catalog, materials.unwrap(), file_times).unwrap()
     }
 

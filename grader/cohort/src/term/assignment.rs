@@ -7,7 +7,7 @@ use std::path::Path;
 use jiff::Timestamp;
 
 use super::TermError;
-use crate::adjustments;
+use crate::decisions::adjustments;
 use crate::export::{self, Dispute};
 use crate::{Attention, Class, CohortError, Concern, Status, Student, StudentId};
 use moulinette_course::Course;

@@ -4,7 +4,7 @@ use std::error::Error;
 use std::io;
 use std::path::PathBuf;
 
-use crate::roster::RosterError;
+use crate::uploads::roster::RosterError;
 use moulinette_course::catalog::Invalid;
 use moulinette_model::advise;
 use moulinette_model::ids::ExerciseId;

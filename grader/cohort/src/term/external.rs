@@ -6,9 +6,10 @@ use jiff::tz::TimeZone;
 
 use super::error::ExternalError;
 use super::people::Person;
-use crate::roster::{self, Line, RosterError};
-use crate::sheet::{self, Sheet, is_one_of};
-use crate::{Attention, Concern, Student, matching};
+use crate::disk::sheet::{self, Sheet, is_one_of};
+use crate::uploads::matching;
+use crate::uploads::roster::{self, Line, RosterError};
+use crate::{Attention, Concern, Student};
 use moulinette_model::points::Points;
 use moulinette_model::rules::CourseRules;
 use moulinette_model::scale::Scale;

@@ -8,10 +8,12 @@ use std::path::{self, Component, Path, PathBuf};
 
 use super::error::OutputDirError;
 use super::{Term, TermError, Totals};
-use crate::layout::STATE_FILE;
-use crate::ledger::{Writer, describe_copy};
+use crate::disk::layout::STATE_FILE;
+use crate::disk::ledger::{Writer, describe_copy};
 use crate::outputs::{GRADES, PAGE};
-use crate::{Attention, CohortError, Concern, Row, Student, entry, grades, page, safe_cell};
+use crate::outputs::{grades, page};
+use crate::scoring::entry;
+use crate::{Attention, CohortError, Concern, Row, Student, safe_cell};
 use moulinette_model::locale;
 use moulinette_model::points::Points;
 use moulinette_model::term::{Category, Statement, Work};

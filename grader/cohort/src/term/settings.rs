@@ -2,8 +2,9 @@
 
 use super::TermError;
 use super::assignment::Graded;
-use crate::change::Change;
-use crate::{Attention, Concern, changes};
+use crate::class::setting_change::Change;
+use crate::class::state_diff;
+use crate::{Attention, Concern};
 use moulinette_course::Course;
 use moulinette_course::catalog::read_rules;
 use moulinette_model::advise;
@@ -50,7 +51,7 @@ pub(super) fn resolve(
 
         // A class keeps its recorded marks, so report each edit of the rubrics that those marks do
         // not reflect. `remedy` tells the instructor how to bring the marks up to date.
-        let changes = changes::in_course(&graded.class.state, &course);
+        let changes = state_diff::in_course(&graded.class.state, &course);
         let remedy = describe_remedy(graded, &changes, &rules);
         notes.extend(report_unapplied_changes(graded, &changes, &remedy));
 

@@ -2,8 +2,8 @@
 
 use std::path::PathBuf;
 
-use crate::layout::ADJUSTMENTS;
-use crate::renumbering::ReassignedIds;
+use crate::class::renumbering::ReassignedIds;
+use crate::disk::layout::ADJUSTMENTS;
 use moulinette_model::advise;
 use moulinette_model::dates::AmbiguousDueDate;
 use moulinette_model::ids::ExerciseId;

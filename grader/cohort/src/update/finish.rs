@@ -5,13 +5,17 @@ use std::io;
 
 use jiff::Timestamp;
 
+use super::announce;
 use super::{Update, encode};
-use crate::change::Change;
 use crate::class::ResultsError;
-use crate::entry::{Scorer, stream};
-use crate::layout::STATE_FILE;
+use crate::class::history;
+use crate::class::setting_change::Change;
+use crate::disk::layout::STATE_FILE;
+use crate::disk::storage;
+use crate::outputs;
+use crate::scoring::entry::{Scorer, stream};
+use crate::scoring::review;
 use crate::{CohortError, Concern, Outcome, Published, Revision, Status, StudentId, state_numbers};
-use crate::{announce, history, outputs, review, storage};
 use moulinette_course::catalog::Catalog;
 use moulinette_host::signals;
 

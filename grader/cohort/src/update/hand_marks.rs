@@ -3,10 +3,12 @@
 use std::io;
 
 use super::Update;
-use crate::hand_marks::{self, HandSheet};
-use crate::layout::{HAND_MARKS, MARKS};
-use crate::marker_files::MarkerFiles;
-use crate::{ClassState, CohortError, Concern, adjustments, ledger, storage};
+use crate::class::marker_files::MarkerFiles;
+use crate::decisions::adjustments;
+use crate::decisions::hand_sheet::{self, HandSheet};
+use crate::disk::layout::{HAND_MARKS, MARKS};
+use crate::disk::{ledger, storage};
+use crate::{ClassState, CohortError, Concern};
 use moulinette_course::catalog::Catalog;
 use moulinette_model::advise;
 
@@ -38,7 +40,7 @@ impl Update {
     /// restored, that state keeps its own copy.
     pub(super) fn read_sheet(&mut self, catalog: &Catalog) -> Result<HandSheet, CohortError> {
         if !self.is_restoring() {
-            hand_marks::read_file(&mut self.class)?;
+            hand_sheet::read_file(&mut self.class)?;
         }
 
         let sheet = HandSheet::of(&self.class, catalog)?;
@@ -111,7 +113,7 @@ impl Update {
     fn extended_sheet(&self, sheet: &HandSheet) -> io::Result<String> {
         let state = &self.class.state;
         let since = state.same_work_since;
-        hand_marks::extend(&state.hand_marks, sheet, &state.students, since)
+        hand_sheet::extend(&state.hand_marks, sheet, &state.students, since)
     }
 
     /// Writes the `sheet` of a restored state next to the instructor's, and says how to use it.

@@ -4,11 +4,14 @@
 
 use std::io;
 
+use super::announce;
 use super::{Update, UpdateError};
-use crate::layout::{ADJUSTMENTS, HAND_MARKS, MARKS};
-use crate::marker_files::MarkerFiles;
+use crate::class::marker_files::MarkerFiles;
+use crate::class::state_diff;
+use crate::decisions::hand_sheet;
+use crate::disk::layout::{ADJUSTMENTS, HAND_MARKS, MARKS};
+use crate::disk::storage;
 use crate::{Class, ClassState, CohortError, Concern, Download, Upload};
-use crate::{announce, changes, hand_marks, storage};
 use moulinette_course::Course;
 
 impl Update {
@@ -98,7 +101,7 @@ impl Update {
         // matters only if somebody has filled in a cell.
         let sheet_path = part.dir.join(HAND_MARKS);
         let their_sheet = storage::read(&sheet_path)?.unwrap_or_default();
-        let is_filled_in = hand_marks::is_filled_in(&their_sheet);
+        let is_filled_in = hand_sheet::is_filled_in(&their_sheet);
         let has_unmerged_marks =
             is_filled_in && storage::read(&self.class.dir.join(HAND_MARKS))? != Some(their_sheet);
 
@@ -179,7 +182,7 @@ fn require_same_rubrics(first: &Class, other: &Class, course: &Course) -> Result
     for (name, text) in first.state.rubrics.files() {
         if !course.has_replaced_rubric(name) {
             let other_text = other.state.rubrics.text(name);
-            differences.extend(changes::in_rubric(name, text, other_text, &first.state));
+            differences.extend(state_diff::in_rubric(name, text, other_text, &first.state));
         }
     }
     if differences.is_empty() {

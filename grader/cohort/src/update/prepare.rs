@@ -2,12 +2,15 @@
 //! safe.
 
 use super::Update;
+use super::announce;
 use super::error::{Unconfirmed, UpdateError};
-use crate::change::Change;
-use crate::hand_marks::HandSheet;
-use crate::layout::APPLIED_RUBRICS;
-use crate::marking;
-use crate::{Attention, CohortError, Concern, adjustments, announce, changes, renumbering};
+use crate::class::setting_change::Change;
+use crate::class::{renumbering, state_diff};
+use crate::decisions::adjustments;
+use crate::decisions::hand_sheet::HandSheet;
+use crate::decisions::marking;
+use crate::disk::layout::APPLIED_RUBRICS;
+use crate::{Attention, CohortError, Concern};
 use moulinette_course::Course;
 use moulinette_course::catalog::Catalog;
 
@@ -164,7 +167,7 @@ impl Update {
         let state = &self.class.state;
         let mut new_changes = Vec::new();
         if let Some(saved) = &self.saved {
-            new_changes.extend(changes::between(saved, state));
+            new_changes.extend(state_diff::between(saved, state));
             new_changes.extend(marking::list_changes(saved, &self.class, sheet));
         }
 
@@ -179,7 +182,9 @@ impl Update {
         // The second is an adjustment that keeps its number although the scale of the marks
         // changes, say from 100 to 20. A restored state brings its own scale and adjustments.
         self.unconverted = match &self.saved {
-            Some(saved) if !self.is_restoring() => changes::unconverted_adjustments(saved, state),
+            Some(saved) if !self.is_restoring() => {
+                state_diff::unconverted_adjustments(saved, state)
+            }
             _ => Vec::new(),
         };
 
@@ -209,7 +214,7 @@ impl Update {
                 .is_none_or(|saved| saved.rubrics.text(name) != text);
             if is_new {
                 let original = course.original_rubric(name);
-                departures.extend(changes::in_rubric(name, &original, text, state));
+                departures.extend(state_diff::in_rubric(name, &original, text, state));
             }
         }
         departures

@@ -4,8 +4,10 @@ use std::io;
 use std::path::Path;
 
 use super::Update;
-use crate::layout::{ADJUSTMENTS, STATE_FILE};
-use crate::{Class, ClassState, CohortError, Concern, history, state_numbers, storage};
+use crate::class::history;
+use crate::disk::layout::{ADJUSTMENTS, STATE_FILE};
+use crate::disk::storage;
+use crate::{Class, ClassState, CohortError, Concern, state_numbers};
 
 impl Update {
     /// Locks the class in `dir`, and begins an update that returns the class to state `number`.

@@ -4,8 +4,8 @@ use std::io;
 use std::path::PathBuf;
 
 use super::Update;
-use crate::ledger::write_export;
-use crate::roster::suggestions;
+use crate::disk::ledger::write_export;
+use crate::uploads::roster::suggestions;
 use crate::{Concern, RosterFiles};
 
 const FILE: &str = "suggested-roster.csv";

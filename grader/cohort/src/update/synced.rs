@@ -8,13 +8,17 @@ use std::collections::{BTreeMap, BTreeSet};
 use jiff::Timestamp;
 
 use super::Update;
-use crate::entry::Scorer;
-use crate::layout::{ADJUSTMENTS, APPLIED_RUBRICS};
-use crate::ledger::Ledger;
-use crate::roster::{GroupChange, Line};
-use crate::synced::Participant;
+use crate::class::state_diff;
+use crate::class::synced::Participant;
+use crate::decisions::adjustments;
+use crate::disk::layout::{ADJUSTMENTS, APPLIED_RUBRICS};
+use crate::disk::ledger::Ledger;
+use crate::disk::storage;
+use crate::outputs;
+use crate::scoring::entry::Scorer;
+use crate::scoring::review;
+use crate::uploads::roster::{GroupChange, Line};
 use crate::{Class, ClassState, CohortError, Outcome, Status, StudentId, Upload};
-use crate::{adjustments, changes, outputs, review, storage};
 use moulinette_course::catalog::Catalog;
 
 /// The command's name in the history.
@@ -54,7 +58,7 @@ impl Update {
         let saved = self.saved.as_ref().expect("`sync` creates the class first");
         let state = &self.class.state;
         self.changes = saved.unannounced.clone().unwrap_or_default();
-        self.changes.extend(changes::between(saved, state));
+        self.changes.extend(state_diff::between(saved, state));
         self.follow_online_grades(&catalog.rules)?;
 
         let saved = self.saved.as_ref().expect("`sync` creates the class first");

@@ -6,10 +6,12 @@ use jiff::Timestamp;
 use jiff::tz::TimeZone;
 
 use super::Update;
+use crate::class::state_diff;
+use crate::class::teachers_grades::TeachersGrade;
+use crate::decisions::adjustments;
+use crate::disk::layout::ADJUSTMENTS;
 use crate::export::{self, Dispute, Review};
-use crate::layout::ADJUSTMENTS;
-use crate::teachers_grades::TeachersGrade;
-use crate::{Class, CohortError, Roster, Row, StudentId, adjustments, changes};
+use crate::{Class, CohortError, Roster, Row, StudentId};
 use moulinette_model::adjustment::Decisions;
 use moulinette_model::rules::CourseRules;
 
@@ -68,7 +70,7 @@ impl Update {
         let before = self.class.state.teachers_grades.clone();
         self.class
             .take_in_teachers_grades(disputes, &recorded, rules);
-        self.changes.extend(changes::in_teachers_grades(
+        self.changes.extend(state_diff::in_teachers_grades(
             &before,
             &self.class.state.teachers_grades,
         ));

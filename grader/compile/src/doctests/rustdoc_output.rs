@@ -5,9 +5,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::Deserialize;
 
 use super::TEST;
-use moulinette_course::extracted::{Example, Expectation};
-use moulinette_course::listing::{Listed, TargetKind};
 use moulinette_course::suite::Target;
+use moulinette_course::suite::extracted::{Example, Expectation};
+use moulinette_course::suite::listing::{Listed, TargetKind};
 use moulinette_submission::sources::words;
 
 /// The version of the format that is understood.

@@ -15,8 +15,8 @@ use super::original::locate;
 use super::{Kit, KitError, Original, PROFILE, cargo, workspace};
 use moulinette_course::Course;
 use moulinette_course::catalog::Package;
-use moulinette_course::listing::{Listed, TargetKind};
 use moulinette_course::manifest::{self, Manifest};
+use moulinette_course::suite::listing::{Listed, TargetKind};
 use moulinette_host::toolchain::Toolchain;
 
 /// The keys of a cargo profile that change what code does, and that `--release` turns off.

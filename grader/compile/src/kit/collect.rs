@@ -16,7 +16,7 @@ use super::package_graph::{
 };
 use super::{ExerciseKit, JudgeBuild, Judged, KitError, Library, Rebuilt, file_error, judge_build};
 use crate::artifact;
-use moulinette_course::portable_manifest::starter_id;
+use moulinette_course::starters::portable_manifest::starter_id;
 use moulinette_host::cache;
 use moulinette_model::ids::ExerciseId;
 use moulinette_submission::sources::Sources;

@@ -5,10 +5,10 @@
 use toml::Table;
 
 use moulinette_course::Course;
-use moulinette_course::crates::{GENERAL_FOLDER, extra_folder};
+use moulinette_course::config::crates::{GENERAL_FOLDER, extra_folder};
 use moulinette_course::file_path::join;
 use moulinette_course::manifest::{Dependency, DependencyKind, Manifest, table_at};
-use moulinette_course::portable_manifest::PortableManifest;
+use moulinette_course::starters::portable_manifest::PortableManifest;
 use moulinette_model::crates::GeneralCrate;
 use moulinette_model::exercise::Exercise;
 use moulinette_submission::sources::words;

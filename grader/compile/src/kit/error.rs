@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use crate::harness::HarnessError;
 use crate::instrumentation::ToolchainTestError;
-use moulinette_course::handout::Damaged;
+use moulinette_course::files::handout::Damaged;
 use moulinette_model::advise;
 use moulinette_model::crates::GeneralCrate;
 use moulinette_model::ids::ExerciseId;

@@ -21,7 +21,7 @@ use sandbox::Sandbox;
 use super::{ExerciseKit, Kit, KitError};
 use super::{add_harness, cargo, cargo_build, collect, file_error, repair, workspace};
 use moulinette_course::Course;
-use moulinette_course::crates::extra_folder;
+use moulinette_course::config::crates::extra_folder;
 use moulinette_host::cache;
 use moulinette_host::confined_cargo::ConfinedCargo;
 use moulinette_host::toolchain::Toolchain;

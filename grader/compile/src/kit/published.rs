@@ -11,7 +11,7 @@ use fs_err as fs;
 use nix::unistd::{AccessFlags, access};
 
 use super::{ExerciseKit, KitError, file_error};
-use moulinette_course::handout::{Damaged, Handout};
+use moulinette_course::files::handout::{Damaged, Handout};
 use moulinette_host::{cache, permissions};
 use moulinette_model::ids::ExerciseId;
 

@@ -6,7 +6,8 @@ use std::collections::BTreeSet;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 
-use moulinette_course::{Course, crates};
+use moulinette_course::Course;
+use moulinette_course::config::crates;
 
 #[derive(Default, Deserialize)]
 struct Lockfile {

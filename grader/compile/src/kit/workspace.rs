@@ -11,10 +11,11 @@ use toml::Table;
 
 use super::dependencies;
 use super::{KitError, ManifestError, PROFILE, file_error, judge_build, runtime};
+use moulinette_course::Course;
 use moulinette_course::catalog::Package;
-use moulinette_course::crates::extra_folder;
+use moulinette_course::config::cargo_config;
+use moulinette_course::config::crates::extra_folder;
 use moulinette_course::manifest::{self, Manifest, table_at};
-use moulinette_course::{Course, cargo_config};
 use moulinette_host::cache;
 use moulinette_model::crates::GeneralCrate;
 use moulinette_model::exercise::Exercise;

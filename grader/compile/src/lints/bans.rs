@@ -1,6 +1,6 @@
 //! The reasons why a path cannot be forbidden: clippy would miss the usual uses of its item.
 
-use moulinette_course::lints::DISALLOWING_LINTS;
+use moulinette_course::config::lint_tools::DISALLOWING_LINTS;
 
 /// The traits outside `std::ops` whose methods the language calls, and those methods.
 const IMPLICIT_METHODS: [(&str, &[&str]); 2] = [

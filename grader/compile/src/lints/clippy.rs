@@ -10,7 +10,7 @@ use super::stop::Stop;
 use super::{Linter, suggestion};
 use crate::diagnostics::{Message, Span};
 use crate::rustc::{ClippyOptions, Purpose};
-use moulinette_course::lints;
+use moulinette_course::config::lint_tools;
 use moulinette_model::lint::{Lint, LintFinding, Tool};
 
 /// The lints of clippy that judge the body of a function, although their message points to the
@@ -56,7 +56,7 @@ impl<'a> Linter<'a> {
                 continue;
             };
             let is_of_other_lint = !selected.contains(name)
-                || lints::disallowed_path(&message.code, &message.text, &forbidden).is_some();
+                || lint_tools::disallowed_path(&message.code, &message.text, &forbidden).is_some();
 
             // The first place is the code itself, and the others are the macro calls around it.
             let places = span.places();

@@ -11,7 +11,7 @@ use super::builds::Place;
 use super::stop::Stop;
 use crate::diagnostics::{self, Message};
 use crate::rustc::{BuildError, CRATE, ClippyOptions, write};
-use moulinette_course::lints::{self, DISALLOWING_LINTS};
+use moulinette_course::config::lint_tools::{self, DISALLOWING_LINTS};
 use moulinette_model::lint::Tool;
 use moulinette_submission::suppressions;
 
@@ -72,7 +72,7 @@ impl<'a> Linter<'a> {
             };
             let flags = enabled.iter().map(|it| format!("--{level}=clippy::{it}"));
             let options = ClippyOptions {
-                settings: lints::disallow(&self.settings(Tool::Clippy), &forbidden),
+                settings: lint_tools::disallow(&self.settings(Tool::Clippy), &forbidden),
                 flags: flags.collect(),
                 rust_version: Some(self.code.starter.rust_version()),
             };

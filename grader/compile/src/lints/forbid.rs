@@ -10,7 +10,7 @@ use super::scope::Scope;
 use super::stop::Stop;
 use crate::diagnostics::{Message, Span};
 use crate::rustc::ClippyOptions;
-use moulinette_course::lints::{self, DISALLOWING_LINTS};
+use moulinette_course::config::lint_tools::{self, DISALLOWING_LINTS};
 use moulinette_model::lint::{LOOP_KEYWORDS, Lint, LintFinding, Tool};
 use moulinette_model::locale::msg;
 
@@ -56,8 +56,8 @@ impl<'a> Linter<'a> {
             // 2. Keep the uses that this lint forbids. Clippy has reported those of all lints.
             let place = &places[0];
             let mut entries = lint.forbid.iter();
-            let Some(entry) =
-                entries.find(|entry| is_same_item(&lints::absolute_path(entry, crate_name), name))
+            let Some(entry) = entries
+                .find(|entry| is_same_item(&lint_tools::absolute_path(entry, crate_name), name))
             else {
                 continue;
             };
@@ -119,7 +119,7 @@ impl<'a> Linter<'a> {
         let forbidden = self.forbidden_paths();
         let flags = DISALLOWING_LINTS.map(|name| format!("--force-warn=clippy::{name}"));
         let options = ClippyOptions {
-            settings: lints::disallow(&self.settings(Tool::Clippy), &forbidden),
+            settings: lint_tools::disallow(&self.settings(Tool::Clippy), &forbidden),
             flags: flags.to_vec(),
             rust_version: None,
         };
@@ -181,7 +181,7 @@ fn to_use<'a>(
     locate: &dyn Fn(&str, &Range<usize>) -> Option<Place<'a>>,
     build: Option<usize>,
 ) -> Option<Use<'a>> {
-    let name = lints::disallowed_path(&message.code, &message.text, forbidden)?.to_owned();
+    let name = lint_tools::disallowed_path(&message.code, &message.text, forbidden)?.to_owned();
     let span = message.spans.iter().find(|span| span.primary)?;
     if is_from_expansion(span) {
         return None;

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use moulinette_course::lints::clippy_name;
+use moulinette_course::config::lint_tools::clippy_name;
 use moulinette_model::lint::Lint;
 use moulinette_submission::student_manifest::StudentManifest;
 

@@ -15,9 +15,9 @@ use crate::diagnostics::Message;
 use crate::rustc::{BuildError, CRATE, ClippyOptions, write};
 use moulinette_course::Course;
 use moulinette_course::catalog::{Invalid, Package};
+use moulinette_course::config::lint_tools::{self, DISALLOWING_LINTS, Setting};
 use moulinette_course::config::suggest;
 use moulinette_course::diagnostic::Diagnostic;
-use moulinette_course::lints::{self, DISALLOWING_LINTS, Setting};
 use moulinette_host::toolchain::Toolchain;
 use moulinette_model::lint::{LOOP_KEYWORDS, Lint, Tool};
 use moulinette_model::text::plain;
@@ -193,7 +193,7 @@ impl Linter<'_> {
         let reason = plain(reason.trim(), MAX_QUOTED_CHARS);
         let message = format!("{} rejects its settings: {reason}", tool.name());
         let course = &self.context.env.course;
-        lints::problem_in_settings(course, self.builder.exercise, tool, bytes, message)
+        lint_tools::problem_in_settings(course, self.builder.exercise, tool, bytes, message)
     }
 
     /// Returns a problem for each name in the lint's setting `functions` that the reference
@@ -224,7 +224,7 @@ impl Linter<'_> {
         let mut problems = Vec::new();
         for lint in self.lints {
             for (index, path) in lint.forbid.iter().enumerate() {
-                let absolute = lints::absolute_path(path, &self.builder.suite.crate_name);
+                let absolute = lint_tools::absolute_path(path, &self.builder.suite.crate_name);
                 if let Some(reason) = unusable.get(&absolute) {
                     let (message, remedy) = reason.describe(path, self.builder.exercise.as_str());
                     let key = format!("forbid.{index}");
@@ -251,8 +251,11 @@ impl Linter<'_> {
                 continue;
             }
 
-            let mut listed = lints::listed_paths(&settings, name);
-            let is_named = lint.clippy.iter().any(|it| lints::clippy_name(it) == name);
+            let mut listed = lint_tools::listed_paths(&settings, name);
+            let is_named = lint
+                .clippy
+                .iter()
+                .any(|it| lint_tools::clippy_name(it) == name);
             if is_named && listed.is_empty() {
                 let message = format!("`{name}` can find nothing without a list in clippy.toml");
                 let remedy = "list the items in the key `forbid` of a lint";
@@ -279,7 +282,7 @@ impl Linter<'_> {
         let start = self.settings(Tool::Clippy).find(path);
         let bytes = start.map(|start| start..start + path.len());
         let course = &self.context.env.course;
-        let mut problem = lints::problem_in_settings(course, id, Tool::Clippy, bytes, message);
+        let mut problem = lint_tools::problem_in_settings(course, id, Tool::Clippy, bytes, message);
         problem.remedy = remedy;
         problem
     }

@@ -10,7 +10,7 @@ use super::parts::Outline;
 use super::scopes::Scopes;
 use super::{Editor, Losses, Module, Progress, Role};
 use crate::diagnostics::Message;
-use moulinette_course::module_tree;
+use moulinette_course::rust::module_tree;
 
 /// The sources of a program that may be edited.
 #[derive(Debug, Clone, Copy)]

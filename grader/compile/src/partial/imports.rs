@@ -14,7 +14,7 @@ use std::ops::Range;
 use syn::{ItemUse, UseTree};
 
 use super::Module;
-use moulinette_course::source_edit::{Patch, blank, bytes};
+use moulinette_course::rust::source_edit::{Patch, blank, bytes};
 
 /// One `use` item.
 #[derive(Debug)]

@@ -23,7 +23,7 @@ use syn::{Attribute, Ident, Item, ItemMacro};
 use super::Module;
 use super::identifiers::{Identifiers, Usage, is_capitalized};
 use super::token_text::{first_segment, last_segment, one_line};
-use moulinette_course::source_edit::{bytes, patch};
+use moulinette_course::rust::source_edit::{bytes, patch};
 
 mod pieces;
 mod rule_matching;

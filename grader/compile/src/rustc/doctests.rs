@@ -11,8 +11,8 @@ use super::{BuildError, Builder, Crates, TestProgram, flag, write};
 use crate::diagnostics::Message;
 use crate::doctests::{self, TEST, file, is_unresolved, offset_in, unavailable_test};
 use crate::{harness, macros};
-use moulinette_course::extracted::{Example, Expectation};
-use moulinette_course::listing::Listed;
+use moulinette_course::suite::extracted::{Example, Expectation};
+use moulinette_course::suite::listing::Listed;
 use moulinette_submission::policy::Admitted;
 
 mod listing;

@@ -11,8 +11,8 @@ use super::unit_tests::Subject;
 use super::{BuildError, Builder, Crates, TestProgram};
 use crate::harness;
 use crate::units::{self, Merge, Merged, Placement};
-use moulinette_course::listing::{Listed, TargetKind};
 use moulinette_course::suite::Target;
+use moulinette_course::suite::listing::{Listed, TargetKind};
 use moulinette_submission::modules;
 use moulinette_submission::policy::Admitted;
 

@@ -1,7 +1,7 @@
 //! Tests of shim planning, with a stand-in compiler.
 
 use super::*;
-use moulinette_course::discovery::shims;
+use moulinette_course::checks::discovery::shims;
 
 const SHIMS: &str =
     "struct Id(pub u8);\nstruct Node { pub data: u8 }\nimpl Log {\nfn a() {\n}\nfn b() {}\n}";

@@ -11,8 +11,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::macros::{Macros, is_call};
-use moulinette_course::extracted::{Position, TestItem, UnitTests};
-use moulinette_course::source_edit::{Patch, patch};
+use moulinette_course::rust::source_edit::{Patch, patch};
+use moulinette_course::suite::extracted::{Position, TestItem, UnitTests};
 use moulinette_submission::cfg::Cfg;
 use moulinette_submission::modules::{self, Item, Module, parent};
 use moulinette_submission::sources::{Sources, normalize};

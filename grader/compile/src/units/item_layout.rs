@@ -8,9 +8,9 @@
 
 use std::collections::BTreeSet;
 
-use moulinette_course::extracted::TestItem;
+use moulinette_course::rust::source_edit::patch;
 use moulinette_course::rust::{cfg::Cfg, items};
-use moulinette_course::source_edit::patch;
+use moulinette_course::suite::extracted::TestItem;
 use moulinette_submission::modules::{Item, Module};
 
 /// The text of a file with some of the course's test items.

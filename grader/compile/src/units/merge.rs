@@ -21,10 +21,10 @@ use super::extract::{item_of, macros_of, module_segments};
 use super::item_layout::{bound_names, lay_out};
 use super::work_files::find_tested_modules;
 use crate::macros::{self, Macros};
-use moulinette_course::extracted::{Position, TestItem, UnitTests};
-use moulinette_course::item_path::join;
+use moulinette_course::rust::item_path::join;
 use moulinette_course::rust::items;
-use moulinette_course::source_edit::{Patch, blank, patch};
+use moulinette_course::rust::source_edit::{Patch, blank, patch};
+use moulinette_course::suite::extracted::{Position, TestItem, UnitTests};
 use moulinette_submission::cfg::Cfg;
 use moulinette_submission::modules::{self, Item, Module};
 

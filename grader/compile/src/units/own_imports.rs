@@ -13,8 +13,8 @@
 
 use super::Merge;
 use super::extract::texts;
-use moulinette_course::extracted::TestItem;
-use moulinette_course::item_path::join;
+use moulinette_course::rust::item_path::join;
+use moulinette_course::suite::extracted::TestItem;
 use moulinette_submission::modules::Module;
 
 impl Merge<'_> {

@@ -10,10 +10,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::extract::{item_of, module_segments};
-use moulinette_course::extracted::UnitTests;
-use moulinette_course::item_path::join;
+use moulinette_course::rust::item_path::join;
+use moulinette_course::rust::source_edit::{Patch, patch};
 use moulinette_course::rust::{cfg::Cfg, items};
-use moulinette_course::source_edit::{Patch, patch};
+use moulinette_course::suite::extracted::UnitTests;
 use moulinette_submission::modules::Module;
 use moulinette_submission::tokens::{Tokens, with_lexer};
 

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use super::*;
-use moulinette_course::extracted::UnitTests;
+use moulinette_course::suite::extracted::UnitTests;
 use moulinette_submission::cfg::Cfg;
 use moulinette_submission::modules;
 use moulinette_submission::sources::Sources;

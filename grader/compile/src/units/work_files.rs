@@ -1,8 +1,8 @@
 //! Joins the student's code in the files of an integration test with the course's tests.
 //!
-//! The course's version of a [work file](moulinette_course::test_work) is compiled, so a student
-//! cannot remove or disable a test. Its placeholder becomes an `include!` of the student's file,
-//! from which the tests are blanked. With the alias `h`:
+//! The course's version of a [work file](moulinette_course::suite::test_work) is compiled, so a
+//! student cannot remove or disable a test. Its placeholder becomes an `include!` of the student's
+//! file, from which the tests are blanked. With the alias `h`:
 //!
 //! ```text
 //! tests/a.h_0.rs      include!("a.h_1_h.rs"); #[test] fn doubles() { .. }
@@ -15,9 +15,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use super::item_layout::{anonymize_names, bound_names};
-use moulinette_course::item_path::join;
-use moulinette_course::source_edit::{Patch, blank, patch};
-use moulinette_course::test_work::PLACEHOLDER;
+use moulinette_course::rust::item_path::join;
+use moulinette_course::rust::source_edit::{Patch, blank, patch};
+use moulinette_course::suite::test_work::PLACEHOLDER;
 use moulinette_submission::cfg::Cfg;
 use moulinette_submission::modules::{self, Item, Module};
 use moulinette_submission::sources::words;

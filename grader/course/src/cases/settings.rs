@@ -4,8 +4,8 @@
 use serde::Deserialize;
 
 use super::{Case, Role, Status};
+use crate::checks::discovery::Header;
 use crate::diagnostic::{Diagnostic, Location};
-use crate::discovery::Header;
 use moulinette_model::comparison::{CaseSettings, Comparison, Mode, Tolerance};
 
 /// The remedy for a file that cannot be parsed.

@@ -1,7 +1,7 @@
 //! Tests of reading a folder of cases.
 
 use super::*;
-use crate::embedded::{Blob, Embedded};
+use crate::files::embedded::{Blob, Embedded};
 
 fn read_files(
     files: &[(&str, &str)],

@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use crate::Course;
+use crate::checks::discovery::Problem;
 use crate::diagnostic::{Diagnostic, Location};
-use crate::discovery::Problem;
 use crate::manifest::Manifest;
 
 /// Returns the text of a file that the course must have.
@@ -19,7 +19,7 @@ pub(super) fn required_text(course: &Course, path: &str) -> Result<String, Vec<D
     }
 }
 
-/// Converts the mistakes that [`crate::discovery`] found in Rust files.
+/// Converts the mistakes that [`crate::checks::discovery`] found in Rust files.
 pub(super) fn to_diagnostics(course: &Course, problems: Vec<Problem>) -> Vec<Diagnostic> {
     let remedy =
         "the grader finds checks by reading this file; see \"Declaring a check\" in the manual";

@@ -1,8 +1,10 @@
 //! Computes the key of a package: the digest that decides when cached results are stale.
 
+use crate::config::lint_tools;
 use crate::exercise_key::{exercise_key, shorten};
+use crate::starters::published_starters;
 use crate::suite::Suite;
-use crate::{Course, cases, hash_file, lints, published_starters};
+use crate::{Course, cases, hash_file};
 use moulinette_model::exercise::Exercise;
 use moulinette_model::ids::{CheckId, ExerciseId};
 use moulinette_model::lint::Tool;
@@ -32,7 +34,7 @@ pub(super) fn lint_key(key: String, course: &Course, exercise: &Exercise) -> Str
     let declared = serde_json::to_vec(&exercise.lints).unwrap_or_default();
     hash_file(&mut hasher, &key, &declared);
     for tool in Tool::needed_by(&exercise.lints) {
-        let settings = lints::settings(course, &exercise.id, tool);
+        let settings = lint_tools::settings(course, &exercise.id, tool);
         hash_file(&mut hasher, tool.name(), settings.as_bytes());
     }
     for (path, bytes) in exercise.starter.files.iter() {

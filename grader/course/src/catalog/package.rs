@@ -4,17 +4,21 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use super::Invalid;
+use super::calls;
 use super::inputs::{required_text, to_diagnostics, workspace_crates};
 use super::key::{lint_key, package_key, subset_key};
-use crate::assignment_part::Parts;
-use crate::crates::general_for;
+use crate::checks::discovery;
+use crate::config::crates::general_for;
+use crate::config::lint_tools;
 use crate::diagnostic::Diagnostic;
 use crate::exercise_key::exercise_key;
-use crate::listing::Listing;
-use crate::portable_manifest::{PortableManifest, starter_id};
-use crate::published_starters;
+use crate::files::assignment_part::Parts;
+use crate::loading::skeleton;
+use crate::starters::portable_manifest::{PortableManifest, starter_id};
+use crate::starters::published_starters;
+use crate::suite::listing::Listing;
 use crate::suite::{Suite, Test};
-use crate::{Course, calls, checks, config, discovery, lints, skeleton};
+use crate::{Course, checks, config};
 use moulinette_model::check::CheckInfo;
 use moulinette_model::exercise::{Exercise, Program};
 use moulinette_model::ids::{CheckId, CheckKind, ExerciseId};
@@ -164,8 +168,9 @@ impl Package {
         // cases, and the files that the tests use.
         add_facts_of_suite(&mut exercise, &suite);
 
-        exercise.lints = lints::combine(&rules.lints, &exercise.lints);
-        lints::validate_settings(course, id, &exercise.lints).map_err(|problem| vec![problem])?;
+        exercise.lints = lint_tools::combine(&rules.lints, &exercise.lints);
+        lint_tools::validate_settings(course, id, &exercise.lints)
+            .map_err(|problem| vec![problem])?;
         published_starters::read(course, id).map_err(|problem| vec![problem])?;
 
         // A handout lacks the sources of hidden checks. Its index stores what is otherwise computed

@@ -9,7 +9,7 @@ use toml::{Table, Value};
 
 use super::helpers::Uses;
 use super::parse::{self, File};
-use crate::source_edit::bytes;
+use crate::rust::source_edit::bytes;
 use crate::{Course, Tree};
 use moulinette_model::ids::ExerciseId;
 

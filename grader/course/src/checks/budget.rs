@@ -5,9 +5,9 @@ use std::ops::RangeInclusive;
 use syn::{Attribute, Expr, ExprLit, Ident, ItemFn, Lit};
 
 use super::Mistake;
+use super::discovery::Header;
 use super::function::Function;
 use super::settings::{Pair, Settings, elements, number};
-use crate::discovery::Header;
 use moulinette_model::exercise::{self, BudgetUnit};
 use moulinette_model::ids::CheckId;
 

@@ -6,12 +6,12 @@ use syn::{Attribute, Expr, ItemFn, ReceiverKind, TraitItemFn, Type};
 
 use super::Mistake;
 use super::declarations::Declarations;
+use super::discovery::Header;
 use super::function::Function;
 use super::operations::Operations;
 use super::settings::{Pair, Settings};
 use super::shape::{Errors, Shape};
 use super::syntax::find_attribute;
-use crate::discovery::Header;
 use moulinette_model::comparison::Tolerance;
 use moulinette_model::ids::CheckId;
 use outcome::find_changed_arguments;

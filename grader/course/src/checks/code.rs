@@ -5,7 +5,7 @@ use std::ops::Range;
 use proc_macro2::{TokenStream, TokenTree};
 use quote::ToTokens;
 
-use crate::source_edit::{Patch, bytes};
+use crate::rust::source_edit::{Patch, bytes};
 
 /// The text of a generated file, with a map from its pieces back to `checks.rs`.
 #[derive(Debug, Default)]

@@ -7,7 +7,7 @@ use toml::Table;
 
 use crate::Tree;
 use crate::manifest::Manifest;
-use crate::module_tree::Module;
+use crate::rust::module_tree::Module;
 use moulinette_model::ids::ExerciseId;
 
 /// The types that are declared in `checks.rs` itself, in the starter and in the reference.
@@ -124,7 +124,7 @@ impl Reader<'_> {
     /// Returns the items of a file, unless it is missing or invalid.
     fn parse(&self, path: &str) -> Option<Vec<Item>> {
         let text = String::from_utf8_lossy(self.files.get(path)?);
-        Some(crate::discovery::parse(path, &text).ok()?.items)
+        Some(super::discovery::parse(path, &text).ok()?.items)
     }
 }
 

@@ -10,7 +10,7 @@ use super::parse::File;
 use super::placement::{MODULE, Placement};
 use super::settings::Pair;
 use super::shape::Shape;
-use crate::source_edit::bytes;
+use crate::rust::source_edit::bytes;
 use moulinette_model::comparison::Tolerance;
 
 /// The start of the file. It has no line break, so that the helpers keep their line numbers.

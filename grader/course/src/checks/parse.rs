@@ -9,9 +9,9 @@ use super::Mistake;
 use super::budget::Budget;
 use super::check::Check;
 use super::declarations::Declarations;
+use super::discovery::Header;
 use super::operations::Operations;
 use super::syntax::find_attribute;
-use crate::discovery::Header;
 
 /// A parsed `checks.rs`.
 pub(super) struct File<'a> {

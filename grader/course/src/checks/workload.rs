@@ -12,7 +12,7 @@ use super::helpers::Uses;
 use super::parse::File;
 use super::settings::Pair;
 use super::syntax::last_segment;
-use crate::source_edit::bytes;
+use crate::rust::source_edit::bytes;
 
 /// The name of the generated file.
 pub(super) const FILE: &str = "workload.rs";

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeSet;
 
+use super::cargo_config;
 use super::concepts::require_code;
 use super::lints;
 use super::source::{Source, parse, suggest};
-use crate::cargo_config;
 use crate::diagnostic::Diagnostic;
 use moulinette_model::cargo_config::{CargoConfig, Variable};
 use moulinette_model::exercise::{Budget, BudgetUnit, Exercise, Requirement};

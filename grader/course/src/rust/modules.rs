@@ -7,10 +7,10 @@ use std::ops::Range;
 use std::rc::Rc;
 
 use super::cfg::Cfg;
+use super::item_path::join;
 use super::items::{ItemSyntax, TEST_NAMES};
+use super::module_tree::{ModuleFile, ModuleFolders};
 use super::tokens::{AttributeStyle, Attributes, Tokens, with_lexer};
-use crate::item_path::join;
-use crate::module_tree::{ModuleFile, ModuleFolders};
 
 #[cfg(test)]
 mod tests;

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
+use super::listing::{Listed, Listing};
 use super::{Suite, TargetKind, Test};
 use crate::Course;
+use crate::checks::discovery::{self, Documented, Header};
 use crate::diagnostic::Diagnostic;
-use crate::discovery::{self, Documented, Header};
-use crate::listing::{Listed, Listing};
 use moulinette_model::check::CheckInfo;
 use moulinette_model::exercise::Exercise;
 use moulinette_model::ids::{CheckId, CheckKind};

@@ -4,10 +4,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::mem;
 
+use super::listing::{Listed, TargetKind};
 use super::test_index::{Declaration, Source, Store, TestIndex, is_below};
 use super::{Suite, Test};
-use crate::listing::{Listed, TargetKind};
-use crate::source_edit::{Patch, instead, patch};
+use crate::rust::source_edit::{Patch, instead, patch};
 use moulinette_model::ids::CheckId;
 
 #[cfg(test)]

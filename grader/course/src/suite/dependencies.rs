@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use crate::Course;
 use crate::file_path::join;
-use crate::path_crates::is_grader_crate;
+use crate::files::path_crates::is_grader_crate;
 
 /// Returns whether one of the crates in `folders` depends on `package`, itself or through other
 /// crates of the course. Dependencies of all kinds count, under any name.

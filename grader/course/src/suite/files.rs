@@ -3,11 +3,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::file_use::{FileUse, is_kept_by_test_crate};
+use super::test_work::{Roots, TestWork};
 use super::{CrateFiles, SPEC, Suite, Target, TargetKind, undecided};
 use crate::diagnostic::Diagnostic;
 use crate::file_path::is_in_secret_folder;
-use crate::file_use::{FileUse, is_kept_by_test_crate};
-use crate::test_work::{Roots, TestWork};
 use crate::{Course, hash_file};
 use moulinette_model::exercise::{Exercise, TestKind};
 use moulinette_model::ids::ExerciseId;

@@ -2,10 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::listing::{Listed, TargetKind};
 use super::test_index::{TestIndex, is_below};
 use super::{Suite, Test};
 use crate::file_path::folder_of;
-use crate::listing::{Listed, TargetKind};
 use moulinette_model::ids::CheckId;
 
 /// The IDs of the graded tests in each file, folder and module, by the path of that place.

@@ -6,8 +6,8 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use super::Suite;
-use crate::item_path::join;
-use crate::listing::{Listed, TargetKind};
+use super::listing::{Listed, TargetKind};
+use crate::rust::item_path::join;
 use crate::rust::items::{self, Item};
 use crate::rust::modules::{self, Module};
 

@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use super::CrateFiles;
-use crate::file_use::is_kept_by_test_crate;
+use super::file_use::is_kept_by_test_crate;
 use crate::manifest::BUILD_SCRIPT;
 
 /// The files that describe a Cargo package. Tests never get the reference's copy of these files.

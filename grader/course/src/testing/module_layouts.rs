@@ -1,6 +1,6 @@
 //! Small crates that show each rule by which rustc finds the file of a module.
 //!
-//! The tests of [`crate::module_tree`] check this table against rustc itself.
+//! The tests of [`crate::rust::module_tree`] check this table against rustc itself.
 
 use std::collections::{BTreeMap, BTreeSet};
 

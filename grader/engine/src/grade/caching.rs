@@ -8,7 +8,7 @@ use super::{Grader, Request};
 use crate::run::RunError;
 use crate::run::result_cache::Key;
 use moulinette_course::catalog::Package;
-use moulinette_course::crates::extra_folder;
+use moulinette_course::config::crates::extra_folder;
 use moulinette_host::isolation;
 use moulinette_host::scheduler::Queue;
 use moulinette_model::progress::Event;

@@ -12,7 +12,7 @@ use moulinette_compile::rustc::BuildError;
 use moulinette_compile::suite;
 use moulinette_course::Course;
 use moulinette_course::catalog::Package;
-use moulinette_course::listing::Listing;
+use moulinette_course::suite::listing::Listing;
 use moulinette_host::cache;
 use moulinette_host::scheduler::Stage;
 use moulinette_model::ids::ExerciseId;

@@ -17,7 +17,7 @@ use moulinette_compile::context::PrepareError;
 use moulinette_compile::rustc::BuildError;
 use moulinette_compile::{lints, reference};
 use moulinette_course::catalog::Package;
-use moulinette_course::lints::{DISALLOWING_LINTS, clippy_name, settings_path};
+use moulinette_course::config::lint_tools::{DISALLOWING_LINTS, clippy_name, settings_path};
 use moulinette_host::{isolation, permissions};
 use moulinette_model::ids::{CheckId, CheckKind};
 use moulinette_model::lint::{Lint, Tool};

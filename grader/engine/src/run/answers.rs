@@ -13,7 +13,7 @@ use moulinette_compile::context::Context;
 use moulinette_compile::{programs, reference};
 use moulinette_course::cases::{Answer, Case};
 use moulinette_course::catalog::exercise_key;
-use moulinette_course::listing::Listing;
+use moulinette_course::suite::listing::Listing;
 use moulinette_model::ids::CheckId;
 use moulinette_model::scope::Scope;
 use moulinette_submission::policy::{self, Admission};

@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 use proc_macro2::{TokenStream, TokenTree};
 use syn::visit::{self, Visit};
 
-use moulinette_course::source_edit::{Patch, bytes, patch};
+use moulinette_course::rust::source_edit::{Patch, bytes, patch};
 use moulinette_submission::sources::words;
 
 /// The name of the helper module of a test that `replay` writes, and of that module's folder in

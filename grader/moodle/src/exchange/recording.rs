@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::{BATCH, Depth, Exchange, Round, stamps_by_owner};
 use crate::SyncError;
 use crate::settings::list_due_dates;
-use moulinette_cohort::synced::Participant;
+use moulinette_cohort::class::synced::Participant;
 use moulinette_cohort::{CohortError, Completion, News, Outcome, Stamp, Status, Update, Upload};
 
 /// The owners of one round, in the order in which they are served.

@@ -8,8 +8,8 @@ use super::Service;
 use crate::SyncError;
 use crate::exchange::{Depth, Exchange};
 use crate::schedule::Schedule;
-use moulinette_cohort::marking::FileTimes;
-use moulinette_cohort::{folder, synced};
+use moulinette_cohort::class::{folder, synced};
+use moulinette_cohort::decisions::marking::FileTimes;
 
 /// A class that is being served.
 struct Served<'a> {

@@ -16,7 +16,7 @@ use moulinette_cohort::export::Withheld;
 use moulinette_cohort::{Class, Record, Settings, Term, Update, Upload};
 use moulinette_course::Course;
 use moulinette_course::catalog::{Catalog, Package, read_rules};
-use moulinette_course::listing::{Listed, Listing, TargetKind};
+use moulinette_course::suite::listing::{Listed, Listing, TargetKind};
 use moulinette_engine::grade::{ExerciseRun, Grading};
 use moulinette_model::check::CheckInfo;
 use moulinette_model::result::ExerciseDigests;

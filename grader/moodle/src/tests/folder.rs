@@ -7,7 +7,7 @@ use std::time::Duration;
 use super::fixture::{DUE, Fixture, upload, write};
 use crate::testing::{Site, StandIn, TOKEN};
 use crate::{Sending, write_address};
-use moulinette_cohort::synced;
+use moulinette_cohort::class::synced;
 
 fn create_weeks(count: usize) -> Vec<Fixture> {
     let mut weeks = vec![Fixture::first_week(Site::new(1))];

@@ -5,8 +5,9 @@ use std::fs;
 use super::fixture::{DUE, Fixture, PRIVATE_INPUT, upload, write};
 use crate::testing::{Entered, Site};
 use crate::{Sending, send_totals};
+use moulinette_cohort::Class;
+use moulinette_cohort::class::history;
 use moulinette_cohort::export::Withheld;
-use moulinette_cohort::{Class, history};
 
 const DAY: i64 = 86_400;
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use moulinette_course::module_tree::{self, ParseFile};
+use moulinette_course::rust::module_tree::{self, ParseFile};
 use syn::{Attribute, Item, Visibility};
 
 use super::mentions::{self, Import, Mention};

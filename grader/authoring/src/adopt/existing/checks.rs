@@ -4,7 +4,8 @@
 use super::paths::rubric_path;
 use moulinette_course::catalog::{self, Catalog, Invalid};
 use moulinette_course::diagnostic::Diagnostic;
-use moulinette_course::{Course, config, skeleton};
+use moulinette_course::loading::skeleton;
+use moulinette_course::{Course, config};
 use moulinette_model::check::CheckInfo;
 use moulinette_model::ids::ExerciseId;
 

@@ -16,7 +16,7 @@ use super::paths::{rubric_path, settings_path, statement_path};
 use super::record::Record;
 use super::{AdoptError, Files, settings};
 use crate::written::digest;
-use moulinette_course::listing::Listing;
+use moulinette_course::suite::listing::Listing;
 use moulinette_model::ids::ExerciseId;
 
 /// The inputs and the result of merging a newly adopted exercise with the course's copy. Files are

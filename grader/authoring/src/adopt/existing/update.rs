@@ -8,8 +8,9 @@ use super::merge::{Merged, Outcome};
 use super::{AdoptError, Existing, Files, NewExercise, RECORD, checks, paths, settings};
 use crate::adopt::error::ExistingError;
 use crate::written;
-use moulinette_course::embedded::Blob;
-use moulinette_course::{Course, published_starters};
+use moulinette_course::Course;
+use moulinette_course::files::embedded::Blob;
+use moulinette_course::starters::published_starters;
 use moulinette_model::ids::ExerciseId;
 
 /// The course's folder for backups. Each update that replaces an edited file gets a numbered

@@ -8,7 +8,7 @@ use crate::adopt::crates::{Crate, Pair};
 use crate::adopt::error::CrateError;
 use crate::adopt::partners::Role;
 use crate::adopt::problem::Problem;
-use moulinette_course::test_work::TestWork;
+use moulinette_course::suite::test_work::TestWork;
 
 /// The root file of the empty library that a crate with nothing but tests gets.
 const LIBRARY: &str = "src/lib.rs";

@@ -11,8 +11,8 @@ use syn::{Block, FnArg, ImplItem, Item, ItemImpl, Signature, Stmt, TraitItem};
 use super::bodies::Proposer;
 use super::types::{self, Types};
 use crate::verify::function_bodies::{self, Body, source_text};
-use moulinette_course::module_tree::{Module, ParseFile};
 use moulinette_course::rust::cfg::is_for_tests;
+use moulinette_course::rust::module_tree::{Module, ParseFile};
 use moulinette_submission::load::Sources;
 use moulinette_submission::sources::words;
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::functions::Function;
-use moulinette_course::source_edit::patch;
+use moulinette_course::rust::source_edit::patch;
 use moulinette_submission::load::Sources;
 
 /// The index of the lazy body of each replaced function, by the function's index.

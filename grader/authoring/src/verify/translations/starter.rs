@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use super::tokens;
 use crate::verify::Problem;
 use moulinette_course::Course;
-use moulinette_course::translation::{self, Translation, comments};
+use moulinette_course::starters::translation::{self, Translation, comments};
 use moulinette_model::language::Language;
 
 /// Checks the translation of the comments of exercise `id`'s starter into `language`. The course

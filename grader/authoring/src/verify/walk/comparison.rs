@@ -8,7 +8,7 @@ use moulinette_compile::kit::KitError;
 use moulinette_compile::kit::cargo_test::{CargoTest, CratePlace, first_error, select_program};
 use moulinette_course::Course;
 use moulinette_course::catalog::Package;
-use moulinette_course::listing::{Listed, Listing, TargetKind};
+use moulinette_course::suite::listing::{Listed, Listing, TargetKind};
 use moulinette_course::suite::{Suite, Test};
 use moulinette_model::exercise::TestKind;
 use moulinette_submission::sources::words;

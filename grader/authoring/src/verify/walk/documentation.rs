@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use moulinette_course::source_edit::patch;
+use moulinette_course::rust::source_edit::patch;
 use moulinette_submission::tokens::{Tokens, with_lexer};
 
 /// A comment with one of these texts may hold an example. The last one starts an indented block.

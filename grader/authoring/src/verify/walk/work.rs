@@ -8,12 +8,12 @@ use crate::test_merge::TestMerge;
 use moulinette_compile::crate_code::CrateCode;
 use moulinette_course::Course;
 use moulinette_course::catalog::Package;
-use moulinette_course::file_use::is_kept_by_test_crate;
 use moulinette_course::manifest::{self, DependencyKind, Manifest, TargetList};
-use moulinette_course::module_tree::other_module_file;
-use moulinette_course::portable_manifest::PortableManifest;
 use moulinette_course::rust::items;
-use moulinette_course::source_edit::patch;
+use moulinette_course::rust::module_tree::other_module_file;
+use moulinette_course::rust::source_edit::patch;
+use moulinette_course::starters::portable_manifest::PortableManifest;
+use moulinette_course::suite::file_use::is_kept_by_test_crate;
 use moulinette_model::ids::ExerciseId;
 
 /// The top-level files and folders of a reference that are never a student's work by themselves.

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use super::lms::{Lms, STUDENTS};
 use super::runs::{Directory, Plan};
+use crate::disk::sheet::Sheet;
 use crate::model_test::Dice;
-use crate::sheet::Sheet;
 
 const SHEET: &str = "class/hand-marks.csv";
 const ADJUSTMENTS: &str = "class/adjustments.toml";

@@ -2,8 +2,8 @@
 
 use super::lms::{Delivery, Lms, Source, Work};
 use super::runs::{Directory, Plan};
-use crate::entry::Scorer;
 use crate::model_test::Dice;
+use crate::scoring::entry::Scorer;
 use crate::{Class, CohortError, Concern, StudentId, Update};
 
 const PLAN: Plan = Plan {

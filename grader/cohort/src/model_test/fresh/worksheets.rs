@@ -3,9 +3,9 @@
 
 use super::lms::{Lms, Source};
 use super::runs::{Directory, Plan};
+use crate::disk::sheet::Sheet;
 use crate::export::{Review, WORKSHEET, Worksheet};
 use crate::model_test::Dice;
-use crate::sheet::Sheet;
 use crate::{Concern, Update};
 
 const PLAN: Plan = Plan {

@@ -1,7 +1,7 @@
 //! Deductions that a rubric prepares, bonuses, and deleted deductions.
 
 use super::*;
-use crate::sync_reports::Reports;
+use crate::outputs::sync_reports::Reports;
 
 const NAMES: &str = "ex/design/names";
 const TESTS: &str = "ex/design/tests";

@@ -1,8 +1,8 @@
 //! Scores late work again from its stored results, with free late days.
 
 use super::{Graded, final_mark, is_replaced, wrong_course};
-use crate::entry::{Entry, Scorer};
-use crate::layout::{ADJUSTMENTS, HAND_MARKS};
+use crate::disk::layout::{ADJUSTMENTS, HAND_MARKS};
+use crate::scoring::entry::{Entry, Scorer};
 use crate::term::{ReadCatalog, TermError};
 use crate::{Attention, CohortError, Concern, Student};
 use crate::{Row, Status};

@@ -3,11 +3,12 @@
 use std::path::PathBuf;
 
 use super::{Graded, final_mark, is_replaced};
+use crate::decisions::adjustments;
+use crate::disk::layout::{ADJUSTMENTS, HAND_MARKS};
 use crate::export::Dispute;
-use crate::layout::{ADJUSTMENTS, HAND_MARKS};
-use crate::moodle::Stage;
 use crate::outputs::PAGE;
-use crate::{Attention, CohortError, Concern, Outcome, Row, Status, Student, adjustments};
+use crate::uploads::worksheet_wording::Stage;
+use crate::{Attention, CohortError, Concern, Outcome, Row, Status, Student};
 use moulinette_model::advise;
 use moulinette_model::points::Points;
 use moulinette_model::rules::CourseRules;

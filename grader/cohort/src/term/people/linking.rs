@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::{Record, Records, have_other_emails, is_numbered};
-use crate::renumbering::is_same_person;
+use crate::class::renumbering::is_same_person;
 use crate::{ClassState, Platform, Student};
 
 /// A field by which a student can be recognised in another class.

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use super::linking::has_real_name;
 use super::{Records, have_other_emails, is_numbered};
-use crate::matching::spellings;
+use crate::uploads::matching::spellings;
 use crate::{Attention, Concern, Student};
 
 /// An ID or a name without case, accents and punctuation, so that similar spellings are equal.

@@ -15,8 +15,8 @@ use proc_macro2::TokenTree;
 use syn::ItemMacro;
 
 use crate::partial::token_text::{last_segment, one_line, words};
+use moulinette_course::rust::source_edit::bytes;
 use moulinette_course::rust::{cfg::Cfg, items};
-use moulinette_course::source_edit::bytes;
 
 /// The macros of other crates that treat each function or static in their arguments separately.
 const BLOCKS: [&str; 6] = [

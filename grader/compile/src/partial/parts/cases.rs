@@ -17,7 +17,7 @@ use syn::parse::{ParseStream, Parser};
 use syn::{Attribute, Expr, FnArg, ItemFn, MetaList, Token};
 
 use crate::partial::token_text::{first_segment, last_segment, one_line};
-use moulinette_course::source_edit::bytes;
+use moulinette_course::rust::source_edit::bytes;
 
 /// The word that marks a disabled input of a parameterized test. The word gives the test that is
 /// generated from that input another name.

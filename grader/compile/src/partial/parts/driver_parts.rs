@@ -10,7 +10,7 @@ use syn::visit::Visit;
 use syn::{ExprStruct, Ident, Item, ItemImpl, Member, Visibility};
 
 use super::{Outline, Part};
-use moulinette_course::source_edit::bytes;
+use moulinette_course::rust::source_edit::bytes;
 
 /// A field initializer in `Driver::default`.
 #[derive(Debug)]

@@ -21,7 +21,7 @@ use crate::partial::macros::Definition;
 use crate::partial::token_text::{first_segment, last_segment};
 use crate::partial::{Module, Role};
 use moulinette_course::rust::cfg::is_test_function;
-use moulinette_course::source_edit::bytes;
+use moulinette_course::rust::source_edit::bytes;
 
 /// Adds the `items` of `text`, which is the contents of `module`, to `outline`.
 pub(super) fn read(outline: &mut Outline, items: &[Item], text: &str, module: &Module, role: Role) {

@@ -7,7 +7,7 @@ use syn::visit::Visit;
 use syn::{ReturnType, Signature, Type, TypeImplTrait, TypeParamBound};
 
 use crate::partial::token_text::last_segment;
-use moulinette_course::source_edit::instead;
+use moulinette_course::rust::source_edit::instead;
 
 /// The kind of stub that can replace the body of a disabled function. A stub reports the compile
 /// error when it runs.

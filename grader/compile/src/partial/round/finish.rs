@@ -10,7 +10,7 @@ use super::{Action, Division, Edit, Round};
 use crate::partial::parts::{Case, DISABLED_CASE, Kind, Part};
 use crate::partial::scopes::Removed;
 use crate::partial::{Disabled, Loss};
-use moulinette_course::source_edit::{Patch, blank, instead, patch};
+use moulinette_course::rust::source_edit::{Patch, blank, instead, patch};
 
 /// The result of one round of partial compilation on one file: the edited text, and the code and
 /// names that were disabled.

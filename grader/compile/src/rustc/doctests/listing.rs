@@ -7,9 +7,9 @@ use std::path::Path;
 use crate::doctests::{self, file, is_unresolved, offset_in};
 use crate::rustc::failed_call::error_messages;
 use crate::rustc::{BuildError, Builder, Crates, write};
-use moulinette_course::extracted::Expectation;
-use moulinette_course::listing::Listed;
 use moulinette_course::suite::Target;
+use moulinette_course::suite::extracted::Expectation;
+use moulinette_course::suite::listing::Listed;
 use moulinette_submission::policy::Admitted;
 
 impl Builder<'_> {

@@ -1,8 +1,10 @@
 //! Lists all checks of an exercise, and links them to its requirements and invariants.
 
 use crate::catalog::inputs::{required_text, to_diagnostics};
+use crate::checks::discovery;
+use crate::config::lint_tools;
 use crate::diagnostic::Diagnostic;
-use crate::{Course, checks, config, discovery, lints};
+use crate::{Course, checks, config};
 use moulinette_model::check::CheckInfo;
 use moulinette_model::exercise::Exercise;
 use moulinette_model::ids::{CheckId, CheckKind, ExerciseId};
@@ -28,7 +30,7 @@ pub(super) fn list_checks(
         let summary = summaries.remove(&budget.id).unwrap_or_default();
         checks.push(CheckInfo::new(id, requirements, summary));
     }
-    checks.extend(exercise.lints.iter().map(lints::to_check));
+    checks.extend(exercise.lints.iter().map(lint_tools::to_check));
 
     mark_api_requirements(exercise, &mut checks);
     link_invariants(course, exercise, &mut checks)?;

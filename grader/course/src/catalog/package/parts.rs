@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use super::Package;
-use crate::assignment_part::{Part, Parts};
 use crate::diagnostic::Diagnostic;
+use crate::files::assignment_part::{Part, Parts};
 use crate::suite::Places;
 use crate::{Course, config};
 use moulinette_model::ids::{CheckId, ExerciseId};

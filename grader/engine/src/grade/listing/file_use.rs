@@ -17,9 +17,9 @@ use moulinette_compile::context::Context;
 use moulinette_compile::crate_code::CrateCode;
 use moulinette_compile::includes::{self, Built};
 use moulinette_course::catalog::exercise_key;
-use moulinette_course::file_use::{FileUse, is_kept_by_test_crate};
-use moulinette_course::listing::{Listed, Listing};
 use moulinette_course::suite::Suite;
+use moulinette_course::suite::file_use::{FileUse, is_kept_by_test_crate};
+use moulinette_course::suite::listing::{Listed, Listing};
 use moulinette_host::scheduler::Stage;
 use moulinette_model::ids::CheckId;
 

@@ -10,11 +10,11 @@ use crate::run::{RunError, RunOptions};
 use moulinette_compile::context::Context;
 use moulinette_compile::includes::Built;
 use moulinette_course::catalog::Package;
-use moulinette_course::extracted::Example;
 use moulinette_course::file_path::{is_in_secret_folder, join};
-use moulinette_course::listing::{Listed, Listing};
-use moulinette_course::module_tree::other_module_file;
+use moulinette_course::rust::module_tree::other_module_file;
 use moulinette_course::suite::Test;
+use moulinette_course::suite::extracted::Example;
+use moulinette_course::suite::listing::{Listed, Listing};
 
 /// Marks the public tests of `listing` that need a file in a secret folder. `context` has a check
 /// for each test, and `built` has their programs. `readable` has the secret files that tests read

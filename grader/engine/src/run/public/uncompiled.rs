@@ -8,7 +8,7 @@ use moulinette_compile::programs::Programs;
 use moulinette_compile::rustc::TestProgram;
 use moulinette_compile::{harness, units};
 use moulinette_course::catalog::Package;
-use moulinette_course::listing::TargetKind;
+use moulinette_course::suite::listing::TargetKind;
 use moulinette_course::suite::{Suite, Test};
 use moulinette_model::run_results::{CheckRecord, SECRET_DETAIL};
 use moulinette_model::verdict::Verdict;

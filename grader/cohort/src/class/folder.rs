@@ -1,0 +1,41 @@
+//! A *folder of classes*, which has one class directory for each assignment of a term.
+
+use std::io;
+use std::path::{Path, PathBuf};
+
+use crate::disk::layout::{HISTORY, STATE_FILE};
+
+/// Returns whether `dir` is a class directory, which may be damaged.
+pub fn is_class(dir: &Path) -> bool {
+    dir.join(STATE_FILE).exists() || dir.join(HISTORY).join("0001.json").exists()
+}
+
+/// Returns the class directories in `folder`, with `week-2` before `week-10`. The list is empty if
+/// `folder` is no directory, or is a class itself.
+pub fn list_classes(folder: &Path) -> io::Result<Vec<PathBuf>> {
+    let mut classes = Vec::new();
+    if !folder.is_dir() || is_class(folder) {
+        return Ok(classes);
+    }
+
+    for entry in fs_err::read_dir(folder)? {
+        classes.push(entry?.path());
+    }
+    classes.retain(|dir| is_class(dir));
+    classes.sort_by_cached_key(|dir| {
+        let name = name_of(dir);
+        let stem = name.trim_end_matches(|it: char| it.is_ascii_digit());
+        (stem.to_owned(), name.len(), name)
+    });
+    Ok(classes)
+}
+
+/// Returns the directory in `folder` for the class of `assignment`, whose name may be any text.
+pub fn locate_class(folder: &Path, assignment: &str) -> PathBuf {
+    folder.join(assignment.replace(|it: char| !it.is_alphanumeric() && it != '_', "-"))
+}
+
+/// Returns the name of the class directory `dir` within its folder.
+pub fn name_of(dir: &Path) -> String {
+    dir.file_name().unwrap_or_default().display().to_string()
+}

@@ -1,0 +1,177 @@
+//! The part of the course that a class keeps, so that the class can be marked without the course.
+//!
+//! A class may be copied to people who must not see the solutions. So its materials have no code:
+//! only the statements, the descriptions of the checks, and digests of the starters' lines.
+
+use std::collections::BTreeMap;
+use std::io;
+use std::path::Path;
+
+use serde::{Deserialize, Serialize};
+
+use crate::disk::layout::APPLIED_RUBRICS;
+use crate::disk::storage::{self, Format, Remedy};
+use crate::{Class, CohortError};
+use moulinette_course::Course;
+use moulinette_course::catalog::{Catalog, Package, RubricFile, Snapshot};
+use moulinette_course::starters::translation::Translation;
+use moulinette_model::ids::ExerciseId;
+use moulinette_model::language::Language;
+
+const FILE: &str = "materials.json";
+
+/// The number of hexadecimal digits in the digest of a line.
+const LINE_DIGEST_DIGITS: usize = 10;
+
+/// The files that students were given for one exercise. Each path has the [digests](digest_lines)
+/// of the original text, followed by those of its translations.
+pub(crate) type Starter = BTreeMap<String, Vec<String>>;
+
+/// Everything that the marking page needs from a course, apart from the rubrics.
+#[derive(Debug, Serialize, Deserialize)]
+pub struct Materials {
+    format: Format,
+    /// The digest of each exercise's checks, as the settings of a class have it.
+    keys: BTreeMap<ExerciseId, String>,
+    catalog: Snapshot,
+    /// The statement of each exercise, in Markdown.
+    pub(crate) statements: BTreeMap<ExerciseId, String>,
+    pub(crate) starters: BTreeMap<ExerciseId, Starter>,
+}
+
+impl Materials {
+    /// Collects the materials of `class`, for the exercises of `catalog`. `render_statement`
+    /// returns the statement of an exercise as students read it.
+    pub fn new(
+        class: &Class,
+        course: &Course,
+        catalog: &Catalog,
+        render_statement: impl Fn(&Package) -> String,
+    ) -> Result<Self, CohortError> {
+        let mut keys = BTreeMap::new();
+        let mut statements = BTreeMap::new();
+        let mut starters = BTreeMap::new();
+        for (id, package) in &catalog.packages {
+            // Another version of moulinette may have given the same checks another digest.
+            let key = if class.has_checks_of(course, package)? {
+                &class.state.settings.exercises[id]
+            } else {
+                &package.key
+            };
+            keys.insert(id.clone(), key.clone());
+
+            let statement = render_statement(package);
+            starters.insert(id.clone(), read_starter(course, package, &statement));
+            statements.insert(id.clone(), statement);
+        }
+
+        Ok(Self {
+            format: Format::V2,
+            keys,
+            catalog: Snapshot::new(course, catalog),
+            statements,
+            starters,
+        })
+    }
+
+    /// Returns whether `class` was graded with the checks that these materials describe. Other
+    /// checks would give a wrong mark to its stored results.
+    pub fn fit(&self, class: &Class) -> bool {
+        let graded = &class.state.settings.exercises;
+        self.keys
+            .iter()
+            .all(|(id, key)| graded.get(id) == Some(key))
+    }
+
+    /// Reads the materials of `class`. Returns `None` unless they are for the class's present
+    /// exercises and checks.
+    pub fn read(class: &Class) -> Result<Option<Self>, CohortError> {
+        let remedy = Remedy::Rescore {
+            class: class.dir.clone(),
+        };
+        let stored: Option<Self> = storage::read_json(&class.dir.join(FILE), remedy)?;
+        Ok(stored.filter(|it| it.keys == class.state.settings.exercises))
+    }
+
+    /// Stores the materials in the class in `dir`, unless that class has them already.
+    pub(crate) fn write(&self, dir: &Path) -> io::Result<()> {
+        let path = dir.join(FILE);
+        let json = serde_json::to_vec(self)?;
+        if storage::read(&path)?.as_ref() == Some(&json) {
+            return Ok(());
+        }
+        storage::write(&path, &json)
+    }
+
+    /// Returns a catalog that scores the results of `class` with the class's own copies of the
+    /// rubrics, including the edits in `applied-rubrics/`.
+    ///
+    /// # Errors
+    ///
+    /// Fails if an edited rubric is invalid or cannot be read.
+    pub fn catalog(&self, class: &Class) -> Result<Catalog, CohortError> {
+        let mut edited = BTreeMap::from_iter(class.edited_rubrics()?);
+
+        let mut rubrics = Vec::new();
+        for (name, applied) in class.state.rubrics.files() {
+            rubrics.push(RubricFile {
+                name: name.to_owned(),
+                text: edited.remove(name).unwrap_or_else(|| applied.to_owned()),
+                source: class.dir.join(APPLIED_RUBRICS).join(name),
+            });
+        }
+
+        let mut catalog = self.catalog.to_catalog(rubrics)?;
+        if let Some((assignment, due)) = class.state.rubrics.moodle_due() {
+            catalog.rules.set_moodle_due(&assignment, due);
+        }
+        Ok(catalog)
+    }
+}
+
+/// Returns `text` with each line replaced by its digest. Two such texts have the same lines in
+/// common as their originals.
+pub(crate) fn digest_lines(text: &str) -> String {
+    let mut digests = String::new();
+    for line in text.lines() {
+        digests += &storage::digest(line.as_bytes())[..LINE_DIGEST_DIGITS];
+        digests.push('\n');
+    }
+    digests
+}
+
+/// Reads the starter of an exercise, with the other files that `init` writes into the exercise's
+/// folder and that uploads often contain: the tests, the public cases and the `statement`.
+fn read_starter(course: &Course, package: &Package, statement: &str) -> Starter {
+    let exercise = &package.exercise.id;
+    let mut original = course.texts(&format!("reference/{exercise}"));
+    original.retain(|path, _| path.starts_with("tests/"));
+
+    // Students were given neither the secret tests, nor the solution's code in a test file.
+    let suite = &package.suite;
+    original.retain(|path, _| !suite.secret.contains(path) && !suite.test_work.contains(path));
+
+    if let Some(spec) = course.text(&format!("exercises/{exercise}/spec.rs")) {
+        original.insert("tests/spec.rs".to_owned(), spec.into_owned());
+    }
+    original.extend(course.texts(&format!("templates/{exercise}")));
+
+    for (path, bytes) in suite.public_case_files() {
+        original.insert(path, String::from_utf8_lossy(bytes).into_owned());
+    }
+    original.insert("STATEMENT.md".to_owned(), statement.to_owned());
+
+    let mut starter = Starter::new();
+    for language in Language::ALL {
+        // No starter can be published with an invalid translation, so no student has one.
+        let Ok(translation) = Translation::read(course, exercise.as_str(), language) else {
+            continue;
+        };
+        for (path, text) in translation.apply_all(original.clone()) {
+            let texts = starter.entry(path).or_default();
+            texts.push(digest_lines(&text));
+            texts.dedup();
+        }
+    }
+    starter
+}

@@ -1,0 +1,193 @@
+//! The rubrics that a class remembers.
+//!
+//! A rubric file that differs from the course's file is the class's *own* file, and stays in force
+//! until the instructor replaces it. The other files follow the course. The texts of both kinds are
+//! stored, so that every change is noticed.
+
+use std::collections::BTreeMap;
+use std::io;
+use std::path::Path;
+
+use jiff::Timestamp;
+use jiff::tz::TimeZone;
+use serde::{Deserialize, Serialize};
+use toml::{Table, Value};
+
+use crate::disk::layout::APPLIED_RUBRICS;
+use crate::disk::ledger::Ledger;
+use crate::disk::storage;
+use moulinette_course::Course;
+use moulinette_model::dates;
+use moulinette_model::ids::{CriterionId, ExerciseId};
+use moulinette_model::points::Points;
+use moulinette_model::scale::Scale;
+
+/// The rubric files of a class, by names such as `course.toml`.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Rubrics(BTreeMap<String, File>);
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+struct File {
+    text: String,
+    /// If the class has its own version of this file, the digest of the course's file at the time
+    /// when the class replaced it. `None` if the class uses the course's file.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    replaces: Option<String>,
+    /// For `course.toml`, the class's assignment and its due date in Moodle, which completes the text.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    moodle_due: Option<(String, Timestamp)>,
+}
+
+impl Rubrics {
+    /// Returns the class's assignment with its due date in Moodle, if `sync` has recorded one.
+    pub(crate) fn moodle_due(&self) -> Option<(String, Timestamp)> {
+        self.0.get("course.toml")?.moodle_due.clone()
+    }
+
+    pub(crate) fn set_moodle_due(&mut self, due: Option<(String, Timestamp)>) {
+        if let Some(file) = self.0.get_mut("course.toml") {
+            file.moodle_due = due;
+        }
+    }
+
+    /// Returns the rubrics that the class stores after an update: the files with which `course`
+    /// scores `exercises`. `self` has the rubrics from before the update.
+    pub(crate) fn succeed(&self, course: &Course, exercises: &[ExerciseId]) -> Self {
+        let mut names = vec!["course.toml".to_owned(), "concepts.toml".to_owned()];
+        names.extend(exercises.iter().map(|id| format!("{id}.toml")));
+
+        let mut files = BTreeMap::new();
+        for name in names {
+            let Some(text) = course.text(&format!("rubrics/{name}")) else {
+                continue;
+            };
+            let replaces = self.replaced_digest(&name, &text, &course.original_rubric(&name));
+            let moodle_due = self.0.get(&name).and_then(|file| file.moodle_due.clone());
+            files.insert(
+                name,
+                File {
+                    text: text.into_owned(),
+                    replaces,
+                    moodle_due,
+                },
+            );
+        }
+        Self(files)
+    }
+
+    /// Returns the value of [`File::replaces`] for the rubric file `name`: the digest of the
+    /// course's text that the class's own text overrides. `text` is the class's new text, and
+    /// `original` is the text in the course. Returns `None` if the two are equal.
+    fn replaced_digest(&self, name: &str, text: &str, original: &str) -> Option<String> {
+        if text == original {
+            return None;
+        }
+
+        // An unchanged file keeps its old digest, so that a later edit of the course is noticed.
+        if let Some(earlier) = self.0.get(name)
+            && earlier.text == text
+            && let Some(digest) = &earlier.replaces
+        {
+            return Some(digest.clone());
+        }
+        Some(storage::digest(original.as_bytes()))
+    }
+
+    /// Returns the names and texts of all files.
+    pub(crate) fn files(&self) -> impl Iterator<Item = (&str, &str)> {
+        self.0
+            .iter()
+            .map(|(name, file)| (name.as_str(), file.text.as_str()))
+    }
+
+    /// Returns the text of the file `name`, or an empty text if there is no such file.
+    pub(crate) fn text(&self, name: &str) -> &str {
+        self.0.get(name).map_or("", |file| &file.text)
+    }
+
+    /// Returns the `points` of a criterion, as written in the rubric of `exercise`.
+    pub(crate) fn points(&self, exercise: &ExerciseId, criterion: &CriterionId) -> Option<Points> {
+        let file = format!("{exercise}.toml");
+        let table = self.find_table(&file, "criterion", "id", &criterion.to_string())?;
+        table.get("points")?.clone().try_into().ok()
+    }
+
+    /// Returns the `time_zone` that `course.toml` sets, or else UTC.
+    pub(crate) fn time_zone(&self) -> TimeZone {
+        let course: Table = self.text("course.toml").parse().unwrap_or_default();
+        let name = course.get("time_zone").and_then(Value::as_str);
+        name.and_then(dates::find_zone).unwrap_or(TimeZone::UTC)
+    }
+
+    /// Returns the scale that `course.toml` sets, or the default scale if it sets none.
+    pub(crate) fn scale(&self) -> Scale {
+        let course: Table = self.text("course.toml").parse().unwrap_or_default();
+        let scale = course.get("scale").cloned();
+        scale.and_then(|it| it.try_into().ok()).unwrap_or_default()
+    }
+
+    /// Finds a table such as `[[criterion]]` in `file`. `array` is the name of the tables, and the
+    /// table that is sought has `value` under `key`.
+    fn find_table(&self, file: &str, array: &str, key: &str, value: &str) -> Option<Value> {
+        let contents: Table = self.text(file).parse().ok()?;
+        let mut tables = contents.get(array)?.as_array()?.iter();
+        let found = tables.find(|table| table.get(key).and_then(Value::as_str) == Some(value));
+        found.cloned()
+    }
+
+    /// Puts the class's own rubric files, which differ from the course's files, into `course`. A
+    /// file that `course` has already replaced, for example from `--rubrics`, is left as it is.
+    /// `dir` is the class directory.
+    pub fn apply_own(&self, course: &mut Course, dir: &Path) {
+        course.moodle_due = self.moodle_due();
+        for (name, file) in &self.0 {
+            if file.replaces.is_some() {
+                course.offer_rubric(name, &file.text, dir.join(APPLIED_RUBRICS).join(name));
+            }
+        }
+    }
+
+    /// Puts the class's stored copies of all rubric files into `course`. These are the files that
+    /// the marks were computed with. Unlike [`Self::apply_own`], this also overrides later edits of
+    /// the course's files. `dir` is the class directory.
+    pub fn apply_all(&self, course: &mut Course, dir: &Path) {
+        course.moodle_due = self.moodle_due();
+        for (name, text) in self.files() {
+            if course.original_rubric(name) != text {
+                course.offer_rubric(name, text, dir.join(APPLIED_RUBRICS).join(name));
+            }
+        }
+    }
+
+    /// Returns the names of the rubric files that the class has replaced, and whose original in
+    /// `course` has been edited since. Those edits have no effect on the class.
+    pub(crate) fn outdated(&self, course: &Course) -> Vec<&str> {
+        let mut names = Vec::new();
+        for (name, file) in &self.0 {
+            if let Some(replaced) = &file.replaces
+                && *replaced != storage::digest(course.original_rubric(name).as_bytes())
+            {
+                names.push(name.as_str());
+            }
+        }
+        names
+    }
+
+    /// Returns the names and texts of the files in `applied-rubrics/` that the instructor has
+    /// edited. `dir` is the class directory.
+    pub(crate) fn read_edits(&self, dir: &Path) -> io::Result<Vec<(&str, String)>> {
+        let ledger = Ledger::read(dir);
+
+        let mut edits = Vec::new();
+        for (name, text) in self.files() {
+            let file = format!("{APPLIED_RUBRICS}/{name}");
+            if let Some(bytes) = storage::read(&dir.join(&file))?
+                && bytes != text.as_bytes()
+                && !ledger.is_ours(&file, &storage::digest(&bytes))
+            {
+                edits.push((name, String::from_utf8_lossy(&bytes).into_owned()));
+            }
+        }
+        Ok(edits)
+    }
+}

@@ -1,0 +1,164 @@
+//! A setting that differs between two states of a class, and the kinds of such changes.
+
+use std::collections::BTreeSet;
+use std::fmt;
+
+use jiff::tz::TimeZone;
+use serde::{Deserialize, Serialize};
+
+use crate::Student;
+use crate::disk::layout::{ADJUSTMENTS, HAND_MARKS, MARKS};
+use moulinette_model::dates;
+
+/// The `source` of a `Change` to a student's team, upload or dates.
+pub(crate) const ROSTER: &str = "roster";
+/// The `source` of a `Change` to a grade that a teacher has entered.
+pub(crate) const MOODLE: &str = "grade in Moodle";
+/// The `source` of a `Change` that concerns the class as a whole.
+pub(crate) const CLASS: &str = "class";
+/// The `source` of a `Change` to the deductions that markers share.
+pub(crate) const DEDUCTIONS: &str = "deductions";
+/// The start of the `key` of a `Change` to an exercise's checks, as in `checks of ex00`.
+pub(crate) const CHECKS: &str = "checks of ";
+/// The end of the `key` of a `Change` in which a student loses an upload, as in `ada is matched
+/// to`.
+pub(crate) const MATCHED: &str = " is matched to";
+
+/// A setting that has a new value.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct Change {
+    /// Where the setting comes from: the name of a file, [`ROSTER`], [`CLASS`] or [`DEDUCTIONS`].
+    pub(crate) source: String,
+    /// The name of the setting within its source, such as `late.floor`. A personal setting starts
+    /// with the student or the team, as in `ada extension_days`.
+    pub(crate) key: String,
+    /// The earlier value, or `None` if the setting is new.
+    pub(crate) old: Option<String>,
+    /// The new value, or `None` if the setting was removed.
+    pub(crate) new: Option<String>,
+    /// The attempt that a row of the sheet names. It is only shown, to tell an owner's rows apart.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) attempt: Option<usize>,
+}
+
+impl Change {
+    /// Returns the full name of the setting, such as `course.toml: late.floor`. A class remembers
+    /// the setting's earlier values under this name.
+    pub(crate) fn setting(&self) -> String {
+        format!("{}: {}", self.source, self.key)
+    }
+
+    /// Returns whether this change may take back an earlier change by accident, and so needs
+    /// `--confirm`.
+    ///
+    /// That is so if the setting returns to one of the `superseded` values that it had before, or
+    /// if the change removes an exercise, a void, a due date or a setting of one student.
+    pub(crate) fn undoes(&self, superseded: &BTreeSet<(String, Option<String>)>) -> bool {
+        // The program and the compiler change on their own, and the language changes no mark.
+        if self.source == CLASS && self.key != "assignment" {
+            let drops_exercise = self.new.is_none();
+            return drops_exercise;
+        }
+
+        // Markers' files only grow, so nothing but a loss of entries suggests an old copy.
+        if matches!(self.source.as_str(), MARKS | DEDUCTIONS) {
+            return self.source == MARKS && self.new.is_none();
+        }
+
+        // Nobody removes these by editing a number, so their loss suggests an old copy of a file.
+        let is_decision = self.is_personal()
+            || self.is_void()
+            || self.is_due_date()
+            || self.key.starts_with("late.exercises.");
+        let drops_decision = is_decision && self.new.is_none();
+        let returns_to_earlier_value = superseded.contains(&(self.setting(), self.new.clone()));
+        drops_decision || returns_to_earlier_value
+    }
+
+    /// Returns a copy of this change for display, with a roster's times converted from UTC to
+    /// `zone`.
+    pub(crate) fn in_zone(&self, zone: &TimeZone) -> Self {
+        let mut change = self.clone();
+        if self.source != ROSTER {
+            return change;
+        }
+
+        for value in [&mut change.old, &mut change.new].into_iter().flatten() {
+            if let Ok(time) = value.parse() {
+                *value = dates::show_exactly(time, zone);
+            }
+        }
+        change
+    }
+
+    /// Returns whether this is a setting of `student` or of their team.
+    pub(crate) fn concerns(&self, student: &Student) -> bool {
+        let is_theirs = self.key.starts_with(&format!("{} ", student.id));
+        let is_their_teams = self.key.starts_with(&format!("team {} ", student.team));
+        self.is_personal() && (is_theirs || is_their_teams)
+    }
+
+    /// Returns whether this is a setting of one student or team.
+    pub(crate) fn is_personal(&self) -> bool {
+        matches!(
+            self.source.as_str(),
+            ROSTER | ADJUSTMENTS | HAND_MARKS | MARKS | MOODLE
+        )
+    }
+
+    /// Returns whether this change moves a student to another team, and the change `loss` says that
+    /// the same student loses an upload. The move then explains the loss.
+    pub(crate) fn is_move_behind(&self, loss: &Self) -> bool {
+        let Some(student) = loss.key.strip_suffix(MATCHED) else {
+            return false;
+        };
+        self.source == ROSTER && self.key.strip_suffix(" team") == Some(student)
+    }
+
+    /// Returns whether this change affects hand marking: it changes the maximum of a criterion, or
+    /// the roster, which decides who has which upload.
+    pub(crate) fn concerns_markers(&self) -> bool {
+        let is_maximum = self.key.starts_with("criterion.") && self.key.ends_with(".points");
+        is_maximum || self.source == ROSTER
+    }
+
+    /// Returns whether this change voids a check in a rubric, or reinstates a voided check.
+    pub(crate) fn is_void(&self) -> bool {
+        self.key.starts_with("void.")
+    }
+
+    /// Returns whether the changed setting is the due date of the course, an assignment or a
+    /// section.
+    pub(crate) fn is_due_date(&self) -> bool {
+        self.key.ends_with(".due") || self.key.contains(".sections.")
+    }
+}
+
+impl fmt::Display for Change {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let old = self.old.as_deref().unwrap_or("none");
+        let new = self.new.as_deref().unwrap_or("none");
+
+        if self.source == ROSTER
+            && let Some(student) = self.key.strip_suffix(MATCHED)
+        {
+            return write!(out, "{ROSTER}: {student} loses the upload `{old}`");
+        }
+        if self.source == CLASS
+            && let Some(exercise) = self.key.strip_prefix(CHECKS)
+        {
+            let event = match (&self.old, &self.new) {
+                (None, _) => "is added",
+                (_, None) => "is removed",
+                _ => "has other checks",
+            };
+            return write!(out, "{CLASS}: the exercise {exercise} {event}");
+        }
+
+        write!(out, "{}: {old} -> {new}", self.setting())?;
+        match self.attempt {
+            Some(number) => write!(out, " (attempt {number})"),
+            None => Ok(()),
+        }
+    }
+}

@@ -1,0 +1,230 @@
+//! Turns the sources of a class's settings into flat maps of text, which can be compared.
+
+use std::collections::BTreeMap;
+
+use toml::{Table, Value};
+
+use crate::class::setting_change::CHECKS;
+use crate::{ClassState, Student};
+
+/// The value of each setting as text, by the name of the setting.
+pub(super) type Values = BTreeMap<String, String>;
+
+/// Returns, by name, the settings that apply to the whole class, such as the compiler and the
+/// language of reports.
+pub(super) fn of_class(state: &ClassState) -> Values {
+    let settings = &state.settings;
+
+    let mut values = Values::new();
+    values.insert(
+        "language of reports".to_owned(),
+        format!("{:?}", state.language),
+    );
+    values.insert("compiler".to_owned(), settings.toolchain.clone());
+    values.insert("version of moulinette".to_owned(), settings.grader.clone());
+    if state.requires_completions {
+        values.insert("marks without a completion".to_owned(), "final".to_owned());
+    }
+    if let Some(name) = &state.assignment {
+        values.insert("assignment".to_owned(), name.clone());
+    }
+    if let Some((_, due)) = state.rubrics.moodle_due() {
+        values.insert("due date in Moodle".to_owned(), due.to_string());
+    }
+    for (id, digest) in &settings.exercises {
+        values.insert(format!("{CHECKS}{id}"), digest.clone());
+    }
+    values
+}
+
+/// Returns the cells of a student's roster line that are not empty, under keys such as `ada team`.
+/// `upload` is the student's cell in the column `upload`.
+pub(super) fn of_roster_line(student: &Student, upload: &str) -> Values {
+    let id = &student.id;
+
+    let mut values = Values::new();
+    values.insert(format!("{id} team"), student.team.clone());
+    values.insert(format!("{id} section"), student.section.clone());
+    values.insert(format!("{id} upload"), upload.to_owned());
+    values.retain(|_, cell| !cell.is_empty());
+
+    if student.extension_days > 0 {
+        values.insert(
+            format!("{id} extension_days"),
+            student.extension_days.to_string(),
+        );
+    }
+    if let Some(due) = student.due {
+        values.insert(format!("{id} due"), due.to_string());
+    }
+    values
+}
+
+/// Returns the settings in the `text` of a rubric, under dotted keys such as `late.floor`. Settings
+/// that concern only other exercises, other assignments or the term are left out.
+pub(super) fn of_rubric(text: &str, class: &ClassState) -> Values {
+    let mut table: Table = text.parse().unwrap_or_default();
+    if let Some(Value::Array(assignments)) = table.get_mut("assignment") {
+        assignments.retain(|assignment| concerns_class(assignment, class));
+    }
+
+    let mut values = Values::new();
+    flatten("", &table, &mut values);
+    values.retain(|key, _| !is_for_other_exercise(key, class) && !is_for_term(key));
+    values
+}
+
+/// Returns whether the table `assignment` of `course.toml` applies to `class`. A class without an
+/// assignment takes its dates from every assignment that has one of the class's exercises.
+fn concerns_class(assignment: &Value, class: &ClassState) -> bool {
+    if let Some(own) = &class.assignment {
+        return assignment.get("name").and_then(Value::as_str) == Some(own.as_str());
+    }
+
+    let Some(Value::Array(exercises)) = assignment.get("exercises") else {
+        return false;
+    };
+    exercises
+        .iter()
+        .filter_map(Value::as_str)
+        .any(|id| is_graded(id, class))
+}
+
+/// Returns whether `key` sets the weight or the due date of an exercise that `class` does not
+/// grade.
+fn is_for_other_exercise(key: &str, class: &ClassState) -> bool {
+    let exercise = key
+        .strip_prefix("weights.")
+        .or(key.strip_prefix("late.exercises."));
+    exercise.is_some_and(|id| !is_graded(id, class))
+}
+
+/// Returns whether the setting `key` affects only the total of a term, and not the marks of a
+/// class.
+fn is_for_term(key: &str) -> bool {
+    let endings = [".weight", ".category", ".max_free_late_days"];
+    let has_ending = endings.iter().any(|ending| key.ends_with(ending));
+    let is_in_term_table = key.starts_with("term.");
+    is_in_term_table || (key.starts_with("assignment.") && has_ending)
+}
+
+fn is_graded(exercise: &str, class: &ClassState) -> bool {
+    class
+        .settings
+        .exercises
+        .keys()
+        .any(|id| id.as_str() == exercise)
+}
+
+/// Returns the effect of each table in the `text` of `adjustments.toml`, by a name made of the
+/// table's student, exercise and kind. For example, `ada ex00 adjustment` has the effect `mark 15,
+/// attempt 2`.
+pub(super) fn of_adjustments(text: &str) -> Values {
+    let file: Table = text.parse().unwrap_or_default();
+
+    let mut values = Values::new();
+
+    // The file consists of arrays of tables. `kind` is an array's name, such as `adjustment` or
+    // `choice`, and `entries` are its tables.
+    for (kind, entries) in &file {
+        let Value::Array(entries) = entries else {
+            continue;
+        };
+
+        let mut counts = BTreeMap::new();
+        for entry in entries {
+            let name = name_entry(kind, entry);
+            let count = counts.entry(name.clone()).or_insert(0);
+            *count += 1;
+
+            // Entries with the same name are numbered from the second on, as in `ada adjustment 2`.
+            // Otherwise they would share a key, and removing one could go unnoticed.
+            let key = if *count == 1 {
+                name
+            } else {
+                format!("{name} {count}")
+            };
+            values.insert(key, describe_effect(entry));
+        }
+    }
+    values
+}
+
+/// Names one table of `adjustments.toml` by its student or team, its exercise and its `kind`, as in
+/// `ada ex00 adjustment`.
+fn name_entry(kind: &str, entry: &Value) -> String {
+    let mut words = Vec::new();
+    if let Some(student) = entry.get("student") {
+        words.push(show(student));
+    } else if let Some(team) = entry.get("team") {
+        words.push(format!("team {}", show(team)));
+    }
+    if let Some(exercise) = entry.get("exercise") {
+        words.push(show(exercise));
+    }
+    words.push(kind.to_owned());
+    words.join(" ")
+}
+
+/// Lists the fields that affect a mark in one table of `adjustments.toml`, as in `mark 15, attempt
+/// 2`. A table without such fields, such as an excuse, is described as `granted`.
+fn describe_effect(entry: &Value) -> String {
+    let mut fields = Vec::new();
+    for key in ["mark", "points", "attempt", "rule"] {
+        if let Some(value) = entry.get(key) {
+            fields.push(format!("{key} {}", show(value)));
+        }
+    }
+
+    if fields.is_empty() {
+        return "granted".to_owned();
+    }
+    fields.join(", ")
+}
+
+/// Adds all values of `table` and of its nested tables to `values`, under dotted keys that start
+/// with `prefix`. Titles and notes for markers are left out, because they change no mark.
+fn flatten(prefix: &str, table: &Table, values: &mut Values) {
+    for (key, value) in table {
+        if key == "title" || key == "note" {
+            continue;
+        }
+        match value {
+            Value::Table(inner) => flatten(&format!("{prefix}{key}."), inner, values),
+            Value::Array(items) if items.iter().all(Value::is_table) => {
+                for (index, item) in items.iter().filter_map(Value::as_table).enumerate() {
+                    let name = name_item(item, index);
+                    flatten(&format!("{prefix}{key}.{name}."), item, values);
+                }
+            }
+            _ => {
+                values.insert(format!("{prefix}{key}"), show(value));
+            }
+        }
+    }
+}
+
+/// Returns the key for a table in an array: its `id`, `name` or `letter`, so that reordering the
+/// array is no change. A table without any of these goes by its `index`.
+fn name_item(item: &Table, index: usize) -> String {
+    for key in ["id", "name", "letter"] {
+        if let Some(name) = item.get(key) {
+            return show(name);
+        }
+    }
+    index.to_string()
+}
+
+/// Formats a value so that `50` equals `50.0`, and a quoted date equals a bare one.
+fn show(value: &Value) -> String {
+    match value {
+        Value::String(text) => text.clone(),
+        Value::Float(number) => number.to_string(),
+        Value::Datetime(date) => date.to_string(),
+        Value::Array(items) => {
+            let shown: Vec<String> = items.iter().map(show).collect();
+            format!("[{}]", shown.join(", "))
+        }
+        value => value.to_string(),
+    }
+}

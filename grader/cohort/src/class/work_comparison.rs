@@ -1,0 +1,192 @@
+//! Reads the text files of an upload, and decides whether work has changed.
+//!
+//! Hand marks, comments and adjustments all follow the one rule in [`WorkComparer`]: the work on
+//! an exercise has changed if any of its text files has.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::uploads::work::{self, NO_UPLOAD};
+use crate::{Class, CohortError};
+use moulinette_model::ids::ExerciseId;
+use moulinette_submission::load::{FileSet, LoadOutcome, Submission};
+
+/// The contents of text files, by path.
+pub(crate) type Texts = BTreeMap<String, String>;
+
+/// The files of an upload that concern one exercise. Paths are relative to the exercise's folder.
+/// The path of a file that belongs to no exercise starts with `../`.
+#[derive(Debug, Default)]
+pub(crate) struct Files {
+    /// The graded sources and all other text files.
+    pub(crate) texts: Texts,
+    /// The paths of the text files that the compiler was given.
+    pub(crate) graded: BTreeSet<String>,
+    /// The paths of the files that the class does not keep, each with the reason.
+    pub(crate) left_out: BTreeMap<String, String>,
+    /// Whether the upload has files for the exercise, but the class has stored none of them.
+    is_lost: bool,
+}
+
+/// The files of one version of an upload, by exercise.
+type FilesByExercise = BTreeMap<ExerciseId, Files>;
+
+/// Compares versions of uploads by their text files, and reads each version only once.
+pub(crate) struct WorkComparer<'a> {
+    class: &'a Class,
+    /// The versions read so far. A version that the class does not have maps to `None`.
+    files_by_version: BTreeMap<String, Option<FilesByExercise>>,
+}
+
+impl<'a> WorkComparer<'a> {
+    pub(crate) fn new(class: &'a Class) -> Self {
+        Self {
+            class,
+            files_by_version: BTreeMap::new(),
+        }
+    }
+
+    /// Returns whether any of the `judged` versions has the same text files for `exercise` as the
+    /// `current` version. The `judged` versions identify the uploads that a hand mark or an
+    /// adjustment was given for. Without an `exercise`, all exercises of the class are compared.
+    ///
+    /// A version that the class does not have differs from all others.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the stored files of one of the class's uploads are damaged or missing.
+    pub(crate) fn is_unchanged(
+        &mut self,
+        exercise: Option<&ExerciseId>,
+        judged: &[impl AsRef<str>],
+        current: &str,
+    ) -> Result<bool, CohortError> {
+        if judged.iter().any(|version| version.as_ref() == current) {
+            return Ok(true);
+        }
+
+        let exercises = match exercise {
+            Some(id) => vec![id.clone()],
+            None => self.class.exercises(),
+        };
+        for version in judged {
+            let version = version.as_ref();
+            self.read(version)?;
+            self.read(current)?;
+
+            // `texts` returns `None` if the files are not known, and unknown files never count as
+            // the same.
+            let has_same_texts = |id: &ExerciseId| {
+                let judged_texts = self.texts(version, id);
+                judged_texts.is_some() && judged_texts == self.texts(current, id)
+            };
+            if exercises.iter().all(has_same_texts) {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+
+    /// Reads the files of `version` into `self.files_by_version`, unless they are there already.
+    fn read(&mut self, version: &str) -> Result<(), CohortError> {
+        if self.files_by_version.contains_key(version) {
+            return Ok(());
+        }
+
+        let mut uploads = self.class.state.uploads.iter();
+        let files = match self.class.files(version) {
+            Ok(files) => Some(files),
+            Err(error) if uploads.any(|upload| upload.version() == version) => return Err(error),
+            // A marker with a copy of the class may have seen an upload that this class never had.
+            Err(_) => None,
+        };
+        self.files_by_version.insert(version.to_owned(), files);
+        Ok(())
+    }
+
+    /// Returns the text files that this `version` of an upload has for `exercise`, or `None` if the
+    /// files are not known.
+    fn texts(&self, version: &str, exercise: &ExerciseId) -> Option<&Texts> {
+        let files = self.files_by_version[version].as_ref()?.get(exercise)?;
+        (!files.is_lost).then_some(&files.texts)
+    }
+}
+
+impl Class {
+    /// Reads the files that this `version` of an upload has for each exercise of the class.
+    pub(crate) fn files(&self, version: &str) -> Result<FilesByExercise, CohortError> {
+        // A version consists of the keys of two stored copies: the graded sources, and the *other
+        // files*, which are not graded. `NO_UPLOAD` is the version of a student without an upload.
+        let (sources_key, _) = work::split_version(version);
+        let mut submission = match sources_key {
+            NO_UPLOAD => Submission::default(),
+            _ => self.submission(sources_key)?,
+        };
+        let other_files_key = self.find_other_files_key(version);
+        let mut other_files = self.other_files(other_files_key)?;
+        let lacks_other_files = other_files_key.is_empty() && sources_key != NO_UPLOAD;
+
+        let mut by_exercise = FilesByExercise::new();
+        for id in self.exercises() {
+            let mut files = Files::default();
+
+            // First add the ungraded files in the exercise's folder. Files that belong to no
+            // exercise are listed with every exercise, under `../`.
+            files.add("", &other_files.exercises.remove(&id).unwrap_or_default());
+            files.add("../", &other_files.outside);
+
+            match submission.exercises.remove(&id) {
+                Some(LoadOutcome::Received(sources)) => {
+                    files.graded.extend(sources.files.keys().cloned());
+                    files.texts.extend(sources.files);
+                    if let Some(manifest) = sources.manifest {
+                        let path = "Cargo.toml".to_owned();
+                        files.texts.entry(path).or_insert(manifest);
+                    }
+                }
+                // A malformed exercise has no graded sources. So if its other files were not stored
+                // either, nothing is known about the work.
+                Some(LoadOutcome::Malformed(_)) => files.is_lost = lacks_other_files,
+                None => {}
+            }
+
+            // The path `...` stands for all files that were not stored.
+            if lacks_other_files {
+                let reason = "only the graded files were stored; grade its download again";
+                files.left_out.insert("...".to_owned(), reason.to_owned());
+            }
+            by_exercise.insert(id, files);
+        }
+        Ok(by_exercise)
+    }
+
+    /// Returns the key of the stored files that are not graded, for this `version` of an upload.
+    /// The key is empty if no such files are stored.
+    ///
+    /// The key is missing from `version` if the upload was stored without these files. If a later
+    /// download has supplied the files for the same upload, the key of those files is returned.
+    fn find_other_files_key<'a>(&'a self, version: &'a str) -> &'a str {
+        let (_, key) = work::split_version(version);
+        if !key.is_empty() {
+            return key;
+        }
+
+        let mut uploads = self.state.uploads.iter();
+        match uploads.find(|upload| upload.has_version(version)) {
+            Some(upload) => &upload.other_files,
+            None => "",
+        }
+    }
+}
+
+impl Files {
+    /// Adds the files of `set`, with `prefix` before each path.
+    fn add(&mut self, prefix: &str, set: &FileSet) {
+        for (path, text) in &set.texts {
+            self.texts.insert(format!("{prefix}{path}"), text.clone());
+        }
+        for (path, reason) in &set.left_out {
+            self.left_out
+                .insert(format!("{prefix}{path}"), reason.clone());
+        }
+    }
+}

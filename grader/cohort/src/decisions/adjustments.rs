@@ -1,0 +1,340 @@
+//! The instructor's decisions in `adjustments.toml`, and the attempts that they apply to.
+//!
+//! Each adjustment, and each choice of an attempt, has a [judgement](crate::class::judgement). A
+//! `mark` is for the upload that counted when the adjustment was written. `points` are for all
+//! attempts that the student had then. Like a hand mark, an adjustment also applies to any other
+//! upload with the same text files.
+
+use std::path::Path;
+
+use super::target_uploads::{View, name_work};
+use crate::class::judgement::{Judgements, Recorder};
+use crate::class::work_comparison::WorkComparer;
+use crate::disk::layout::ADJUSTMENTS;
+use crate::disk::storage;
+use crate::uploads::work::NO_UPLOAD;
+use crate::{Attention, Class, ClassState, CohortError, Concern, Student};
+use moulinette_course::catalog::Invalid;
+use moulinette_course::config::{self, Member};
+use moulinette_model::adjustment::{Adjustment, Change, Choice, Decisions};
+use moulinette_model::scale::Scale;
+
+mod conversion;
+mod teachers_grade;
+
+/// The reason why `adjustments.toml` cannot be used.
+#[derive(Debug, thiserror::Error)]
+pub enum AdjustmentsError {
+    #[error("{ADJUSTMENTS} is not UTF-8; save it in that encoding")]
+    NotUtf8,
+    #[error(transparent)]
+    Invalid(Invalid),
+}
+
+/// Reads the text of `adjustments.toml` in the class in `dir`. A missing file counts as empty.
+pub(crate) fn read_file(dir: &Path) -> Result<String, CohortError> {
+    let bytes = storage::read(&dir.join(ADJUSTMENTS))?.unwrap_or_default();
+    String::from_utf8(bytes).map_err(|_| AdjustmentsError::NotUtf8.into())
+}
+
+/// Parses the copy of `adjustments.toml` in the state of `class`, and validates it against the
+/// students and exercises of the class. `scale` is the mark for full points.
+pub(crate) fn parse(class: &Class, scale: Scale) -> Result<Decisions, CohortError> {
+    parse_state(&class.dir, &class.state, scale)
+}
+
+fn parse_state(dir: &Path, state: &ClassState, scale: Scale) -> Result<Decisions, CohortError> {
+    if state.adjustments.is_empty() {
+        return Ok(Decisions::default());
+    }
+
+    let mut members = Vec::new();
+    for student in state.everyone() {
+        members.push(Member {
+            id: student.id.as_str(),
+            team: &student.team,
+            attempts: student.attempts.len(),
+        });
+    }
+
+    let exercises = Vec::from_iter(state.settings.exercises.keys().cloned());
+    let path = dir.join(ADJUSTMENTS);
+    config::adjustments(
+        &path.to_string_lossy(),
+        &state.adjustments,
+        &members,
+        &exercises,
+        scale,
+    )
+    .map_err(|problems| AdjustmentsError::Invalid(Invalid(problems)).into())
+}
+
+/// Returns the judgements of `class`, with a judgement added for each new adjustment and choice in
+/// `adjustments.toml`. `saved` is the state of the class before this run, which the instructor
+/// could have seen. `scale` is the mark for full points.
+pub(crate) fn import(
+    class: &Class,
+    saved: &ClassState,
+    scale: Scale,
+) -> Result<Judgements, CohortError> {
+    let decisions = parse(class, scale)?;
+
+    // An adjustment that was only converted to a new scale keeps its old judgement.
+    let mut earlier = class.state.judgements.clone();
+    earlier.extend(conversion::inherit_judgements(class, saved, &decisions));
+
+    // The view tells which uploads the instructor could have seen. Its `seen` differs from `saved`
+    // only for an old copy of the sheet, so both are the same here. The recorder collects the
+    // judgements.
+    let view = View {
+        seen: saved,
+        saved,
+        now: &class.state,
+    };
+    let mut recorder = Recorder::new(ADJUSTMENTS, &earlier);
+    for student in class.state.everyone() {
+        if let Some(&Choice::Attempt(number)) = decisions.choices.get(student.id.as_str()) {
+            let versions = Vec::from_iter(view.chosen_version(student, number));
+            recorder.record_attempt(&name_choice(student), number, versions);
+        }
+        for adjustment in adjustments_of(student, &decisions) {
+            record_adjustment(student, adjustment, scale, view, &mut recorder);
+        }
+    }
+    Ok(recorder.finish())
+}
+
+/// Records in `recorder` which work an `adjustment` of `student` is for. An adjustment that the
+/// class has seen before keeps its earlier judgement.
+///
+/// `view` gives the versions of the uploads that the instructor could have seen. `scale` is
+/// recorded too, so that a later change of the scale can be recognised.
+fn record_adjustment(
+    student: &Student,
+    adjustment: &Adjustment,
+    scale: Scale,
+    view: View<'_>,
+    recorder: &mut Recorder<'_>,
+) {
+    let name = name_adjustment(student, adjustment);
+
+    // An adjustment with `attempt = N` is for the upload that has this number.
+    if let Some(number) = adjustment.attempt {
+        let versions = Vec::from_iter(view.numbered_version(student, number));
+        recorder.record_attempt(&name, number, versions);
+        return;
+    }
+
+    // A student who has just joined a team gets the team's adjustment too. Copy its judgement from
+    // another member, so that the adjustment stays with the work that it was made for.
+    if view.has_joined_team(student) {
+        for member in view.members(&student.team) {
+            if let Some(of_team) = recorder.earlier(&name_adjustment(member, adjustment)) {
+                recorder.record(name, of_team.versions.clone(), of_team.maximum);
+                return;
+            }
+        }
+    }
+
+    // An adjustment that sets the mark is only for the upload that counted. An adjustment that adds
+    // or subtracts points is for all attempts that the student had.
+    let mut versions = vec![view.counted_version(student)];
+    let replaces_mark = matches!(adjustment.change, Change::Set(_));
+    if !replaces_mark {
+        versions.extend(view.attempt_versions(student));
+        versions.sort();
+        versions.dedup();
+    }
+    recorder.record(name, versions, Some(scale.maximum()));
+}
+
+/// Returns the instructor's `[[choice]]` for `student`, if there is one. Returns `None` if the
+/// chosen attempt number now refers to another upload than the instructor meant, as after a move to
+/// another team.
+pub(crate) fn choice(
+    state: &ClassState,
+    decisions: &Decisions,
+    student: &Student,
+) -> Option<Choice> {
+    let choice = *decisions.choices.get(student.id.as_str())?;
+    if let Choice::Attempt(number) = choice {
+        let versions = state.judged_versions(&name_choice(student), Some(number), student);
+        if versions.is_empty() {
+            return None;
+        }
+    }
+    Some(choice)
+}
+
+/// Returns the adjustments that apply to the student's attempt with this `number`, which counts
+/// from 1. The number is `None` for an absentee.
+///
+/// Also returns a remark for the instructor on each decision that does not apply because it was
+/// made for other work. A teacher's grade in Moodle that applies is the last adjustment.
+pub(crate) fn select(
+    class: &Class,
+    decisions: &Decisions,
+    student: &Student,
+    number: Option<usize>,
+) -> Result<(Vec<Adjustment>, Vec<Attention>), CohortError> {
+    let state = &class.state;
+
+    // An absentee may have an upload that the instructor has not accepted.
+    let version = match number {
+        Some(_) => state.version_of(student, number),
+        None => state.last_version(student),
+    };
+
+    // The instructor's choice names an attempt by number. `choice` returns `None` if that number
+    // has since come to mean another upload.
+    let mut attention = Vec::new();
+    let has_choice = decisions.choices.contains_key(student.id.as_str());
+    if has_choice && choice(state, decisions, student).is_none() {
+        attention.push(report_renumbered("the `[[choice]]`"));
+    }
+
+    let mut comparer = WorkComparer::new(class);
+    let mut applied = Vec::new();
+    for adjustment in adjustments_of(student, decisions) {
+        // `judged` has the versions of the work that the adjustment was made for. The adjustment
+        // applies if the given attempt has the same text files as one of these versions.
+        let name = name_adjustment(student, adjustment);
+        let judged = state.judged_versions(&name, adjustment.attempt, student);
+        if comparer.is_unchanged(adjustment.exercise.as_ref(), &judged, &version)? {
+            applied.push(adjustment.clone());
+            continue;
+        }
+
+        // The adjustment does not apply. If it names an attempt, an empty `judged` means that the
+        // number now stands for another upload.
+        let description = format!("the manual adjustment ({})", describe(adjustment));
+        if adjustment.attempt.is_none() {
+            let work = describe_work(state, student, &judged, number);
+            attention.push(report_other_work(&description, &work, number));
+        } else if judged.is_empty() {
+            attention.push(report_renumbered(&description));
+        } else if let (Some(named), Some(counted)) = (adjustment.attempt, number) {
+            // If the best attempt counts, a penalty can also make an earlier attempt the best.
+            let is_penalty = matches!(adjustment.change, Change::Subtract(_));
+            let is_chosen = choice(state, decisions, student) == Some(Choice::Attempt(counted));
+            let would_end = named < counted || (is_penalty && !is_chosen);
+
+            let has_successor = adjustments_of(student, decisions)
+                .iter()
+                .any(|other| other.attempt == number && describe(other) == describe(adjustment));
+            if would_end && !has_successor {
+                attention.push(report_other_attempt(&description, named, counted));
+            }
+        }
+    }
+
+    if let Some(grade) = state.teachers_grades.get(&student.id) {
+        attention.push(grade.apply(class, decisions, student, &mut applied)?);
+    }
+    Ok((applied, attention))
+}
+
+/// Returns whether an adjustment sets the student's whole mark, and applies to their attempt with
+/// this `number`. An adjustment that cannot be compared with that attempt does not count.
+pub(crate) fn sets_mark(
+    class: &Class,
+    decisions: &Decisions,
+    student: &Student,
+    number: Option<usize>,
+) -> bool {
+    let sets_whole_mark = |adjustment: &Adjustment| {
+        matches!(adjustment.change, Change::Set(_)) && adjustment.exercise.is_none()
+    };
+    let has_adjustment = adjustments_of(student, decisions)
+        .iter()
+        .any(sets_whole_mark);
+    if !has_adjustment && !class.state.teachers_grades.contains_key(&student.id) {
+        return false;
+    }
+
+    let selected = select(class, decisions, student, number);
+    selected.is_ok_and(|(applied, _)| applied.iter().any(sets_whole_mark))
+}
+
+pub(crate) fn adjustments_of<'a>(student: &Student, decisions: &'a Decisions) -> &'a [Adjustment] {
+    match decisions.adjustments.get(student.id.as_str()) {
+        Some(adjustments) => adjustments,
+        None => &[],
+    }
+}
+
+/// Reports an `adjustment` that was made for other `work` than the attempt with the number
+/// `counted`. An absentee has no such number.
+fn report_other_work(adjustment: &str, work: &str, counted: Option<usize>) -> Attention {
+    let remedy = match counted {
+        Some(number) => format!(
+            "add `attempt = {number}` to the adjustment in {ADJUSTMENTS} to keep the adjustment, \
+             or else delete the adjustment"
+        ),
+        None => format!("delete the adjustment from {ADJUSTMENTS}, or give it an `attempt`"),
+    };
+    let text = format!(
+        "{adjustment} was made for {work}, and does not apply to the work that counts; {remedy}"
+    );
+    Attention::new(Concern::Decision, text)
+}
+
+/// Reports an `adjustment` for the attempt `named`, although the attempt `counted` counts. The mark
+/// waits, because a student could otherwise end a penalty by uploading again.
+fn report_other_attempt(adjustment: &str, named: usize, counted: usize) -> Attention {
+    let text = format!(
+        "{adjustment} is for attempt {named} alone, but attempt {counted} counts; repeat the \
+         adjustment with `attempt = {counted}` in {ADJUSTMENTS} to keep it, or else delete it"
+    );
+    Attention::new(Concern::Decision, text)
+}
+
+fn report_renumbered(decision: &str) -> Attention {
+    let text = format!(
+        "{decision} does not apply, because its `attempt` did not stand for this work when you \
+         wrote it; take it out of {ADJUSTMENTS}, apply that, and write it again if you mean that work"
+    );
+    Attention::new(Concern::Decision, text)
+}
+
+/// Names the work that an adjustment was made for, such as `attempt 2`, for a message. `judged` has
+/// the versions of that work. `counted_number` is the number of the student's attempt that counts,
+/// whose files differ from that work.
+fn describe_work(
+    state: &ClassState,
+    student: &Student,
+    judged: &[String],
+    counted_number: Option<usize>,
+) -> String {
+    let index = student.attempts.iter().rposition(|attempt| {
+        let upload = state.upload_of(attempt);
+        judged.iter().any(|version| upload.has_version(version))
+    });
+    let number = index.map(|index| index + 1);
+    name_work(number, judged == [NO_UPLOAD], counted_number)
+}
+
+/// Returns the key under which the class stores the judgement of the student's `[[choice]]`, that
+/// is, the record of which versions of the work the choice is for.
+fn name_choice(student: &Student) -> String {
+    format!("{} choice", student.id)
+}
+
+/// Returns the name under which the class records the judgement of an adjustment, such as
+/// `ada ex00 +5`. The name leaves out the reason, so rewording the reason is no new decision.
+fn name_adjustment(student: &Student, adjustment: &Adjustment) -> String {
+    format!("{} {}", student.id, describe(adjustment))
+}
+
+/// Describes an adjustment briefly, as in `ex00 +5` or `mark 80`.
+pub(crate) fn describe(adjustment: &Adjustment) -> String {
+    let change = match adjustment.change {
+        Change::Add(points) => format!("+{}", points.number()),
+        Change::Subtract(points) => format!("-{}", points.number()),
+        Change::Set(mark) => format!("mark {}", mark.number()),
+    };
+    match &adjustment.exercise {
+        Some(id) => format!("{id} {change}"),
+        None => change,
+    }
+}

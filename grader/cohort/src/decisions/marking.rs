@@ -1,0 +1,314 @@
+//! Hand marks: the points and comments that markers give, on the marking page or in the sheet.
+//!
+//! Every hand mark is an *entry* that names its marker and the upload that the marker saw. The
+//! marking page saves entries in the markers' files, and the sheet `hand-marks.csv` is read as one
+//! more marker. An entry counts only for work with the same text files.
+//!
+//! [`Marking`] serves the marking page, and shows each entry at once. Entries reach grades and
+//! reports with the next [`Update`](crate::Update).
+//!
+//! | Step | Modules |
+//! |---|---|
+//! | Collect all markers' entries | `store` |
+//! | Keep the entries on the work that counts, and compare the markers | `standing` |
+//! | Work out each marker's points | `tally`, `deductions` |
+//! | Fill in the scorecard, and report the marks that wait | `scoring`, `waiting` |
+//! | Announce changes, and notice lost marks | `changes` |
+//! | Show a student's files, and what a resubmission changed | `work`, `earlier`, `lines` |
+//! | Save an edit from the marking page | `edit`, `deduction_edit`, `validation` |
+//! | Record which student each marker has open | `presence` |
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use super::adjustments;
+use super::hand_sheet::{self, HandSheet};
+use crate::class::marker_files::MarkerFiles;
+use crate::class::materials::Materials;
+use crate::disk::layout::ADJUSTMENTS;
+use crate::disk::storage;
+use crate::uploads::matching::spellings::is_placeholder;
+use crate::{Class, CohortError, Student};
+use moulinette_course::catalog::Catalog;
+use moulinette_model::ids::ExerciseId;
+use moulinette_model::rules::CourseRules;
+
+mod changes;
+mod deduction_edit;
+mod deductions;
+mod earlier;
+mod edit;
+mod error;
+mod file_times;
+mod lines;
+mod links;
+mod presence;
+mod scoring;
+mod standing;
+mod store;
+mod tally;
+mod validation;
+mod views;
+mod waiting;
+mod work;
+
+pub use super::manual_criterion::ManualCriterion;
+pub use crate::class::marker_files::entry::{InvalidName, MarkerName};
+pub(crate) use changes::list_changes;
+pub use deduction_edit::DeductionEdit;
+pub use edit::{CommentEdit, Edit};
+pub use error::RequestError;
+pub use file_times::FileTimes;
+pub use links::Links;
+pub use moulinette_model::comment::Place;
+pub use moulinette_report::notes::{Note, NoteKind};
+pub use presence::{MarkersByStudent, Presence, RequestNumber};
+pub(crate) use standing::Standing;
+pub(crate) use store::Store;
+pub use views::{
+    Comment, CriterionMarks, Deduction, Earlier, Effect, FileChange, Given, Marks, Progress, Stage,
+};
+pub use work::{ExerciseFiles, File, LeftOut, Work};
+
+/// A class that is open for marking. No lock is held, so the class can be graded meanwhile.
+///
+/// The methods that take a student read only that student's files, however large the class is.
+pub struct Marking {
+    class: Class,
+    pub(crate) catalog: Catalog,
+    criteria: Vec<ManualCriterion>,
+    sheet: Arc<HandSheet>,
+    pub(crate) materials: Materials,
+    /// The times that the class's files had before the class was read.
+    file_times: FileTimes,
+}
+
+impl Marking {
+    /// Opens `class` for the marking page. `catalog` has the class's exercises and rubrics, and
+    /// `materials` has their statements and starters. `file_times` must have been read
+    /// before `class`.
+    ///
+    /// # Errors
+    ///
+    /// Fails if `hand-marks.csv` cannot be read.
+    pub fn open(
+        mut class: Class,
+        catalog: Catalog,
+        materials: Materials,
+        file_times: FileTimes,
+    ) -> Result<Self, CohortError> {
+        // Read the sheet and record which work its new cells are for, as the next run would, but
+        // only in memory.
+        let saved = class.state.clone();
+        hand_sheet::read_file(&mut class)?;
+        let sheet = HandSheet::of(&class, &catalog)?;
+        class.state.judgements = sheet.import(&class, &saved)?;
+
+        // Do the same for the adjustments. A mistake in their file must not stop the markers, so it
+        // is only reported when a mark is asked for.
+        let text = storage::read(&class.dir.join(ADJUSTMENTS))?.unwrap_or_default();
+        class.state.adjustments = String::from_utf8_lossy(&text).into_owned();
+        if let Ok(judgements) = adjustments::import(&class, &saved, catalog.rules.scale) {
+            class.state.judgements = judgements;
+        }
+
+        Ok(Self {
+            criteria: ManualCriterion::list(&catalog),
+            class,
+            catalog,
+            sheet: Arc::new(sheet),
+            materials,
+            file_times,
+        })
+    }
+
+    /// Returns whether the class or its sheet has changed, so that the class must be opened again.
+    pub fn is_outdated(&self) -> bool {
+        FileTimes::read(&self.class.dir) != self.file_times
+    }
+
+    /// Returns the class that is being marked.
+    pub fn class(&self) -> &Class {
+        &self.class
+    }
+
+    /// Returns the rules of the class's course.
+    pub fn rules(&self) -> &CourseRules {
+        &self.catalog.rules
+    }
+
+    /// Returns the statement of each exercise, in Markdown.
+    pub fn statements(&self) -> &BTreeMap<ExerciseId, String> {
+        &self.materials.statements
+    }
+
+    /// Returns the criteria that are marked by hand.
+    pub fn criteria(&self) -> &[ManualCriterion] {
+        &self.criteria
+    }
+
+    /// Reads the deductions. Those of the rubrics come first, and the others follow in the order of
+    /// their creation.
+    pub fn deductions(&self) -> Result<Vec<Deduction>, CohortError> {
+        let files = MarkerFiles::read_for(&self.class.dir, None)?;
+        Ok(self.store(&files).rules.deductions.list)
+    }
+
+    /// Reads the hand marks of the whole class, and returns how far each student has been marked,
+    /// sorted by ID.
+    pub fn overview(&self) -> Result<Vec<Progress>, CohortError> {
+        let files = MarkerFiles::read(&self.class.dir)?;
+        let store = self.store(&files);
+
+        let mut overview = Vec::new();
+        for student in &self.class.state.students {
+            let version = student.counted_version();
+
+            // `history` has all markers' entries about the student.
+            let history = store.history(student);
+            let standing = store.standing(student, &history, &version)?;
+
+            // A stage says how far one criterion is marked, such as unmarked or disputed.
+            let mut stages = BTreeMap::new();
+            for (name, marks) in self.list_criterion_marks(student, &standing) {
+                stages.insert(name, marks.stage);
+            }
+
+            // `standing.others` has the entries on work that does not count, with a group for each
+            // version. A group is open while a marker must still carry it over to the current work
+            // or dismiss it.
+            //
+            // The marking page does that for a whole team at once. So look again with
+            // `shared_history`, which leaves out the sheet's rows for single members.
+            let mut has_earlier = false;
+            if !standing.others.is_empty() {
+                let shared_history = store.shared_history(student);
+                let shared = store.standing(student, &shared_history, &version)?;
+                has_earlier = shared.others.iter().any(|group| shared.is_open(group));
+            }
+
+            overview.push(Progress {
+                student: student.id.clone(),
+                name: student.name_or_id().to_owned(),
+                team: team_of(student),
+                criteria: stages,
+                has_earlier,
+            });
+        }
+        Ok(overview)
+    }
+
+    /// Reads all markers' points and comments for the student with this ID.
+    pub fn marks(&self, student: &str) -> Result<Marks, CohortError> {
+        let student = self.student(student)?;
+        self.read_marks(student, &student.counted_version())
+    }
+
+    /// Reads the points and comments on `upload`, if another upload of the student counts now. A
+    /// marker may still have the replaced upload open. Returns `None` if `upload` counts.
+    ///
+    /// # Errors
+    ///
+    /// Fails with [`CohortError::Marking`] if `upload` is not one of the student's uploads.
+    pub fn marks_on_replaced_upload(
+        &self,
+        student: &str,
+        upload: &str,
+    ) -> Result<Option<Marks>, CohortError> {
+        let student = self.student(student)?;
+        if upload == student.counted_version() {
+            return Ok(None);
+        }
+        self.require_own_upload(student, upload)?;
+
+        // Marks are carried over only to the upload that counts.
+        let mut marks = self.read_marks(student, upload)?;
+        marks.earlier.clear();
+        Ok(Some(marks))
+    }
+
+    /// Reads the marks of `student` as they stand for the upload with this `version`.
+    fn read_marks(&self, student: &Student, version: &str) -> Result<Marks, CohortError> {
+        let files = MarkerFiles::read_for(&self.class.dir, Some(student))?;
+        let store = self.store(&files);
+
+        let history = store.history(student);
+        let standing = store.standing(student, &history, version)?;
+
+        // The page can carry over marks on earlier work only for a whole team, so `shared_history`
+        // leaves out the sheet's rows for single members.
+        let shared_history = store.shared_history(student);
+        let shared = store.standing(student, &shared_history, version)?;
+
+        let outcome = self.class.state.marks.get(&student.id);
+        let attempt = outcome.and_then(|outcome| outcome.attempt);
+        let mut problems = history.problems.clone();
+        problems.extend(standing.describe_waiting_member_rows(attempt));
+
+        let comments = standing.current_comments().into_iter();
+        Ok(Marks {
+            criteria: self.list_criterion_marks(student, &standing),
+            comments: comments
+                .map(|(entry, remark)| Comment::new(entry, remark))
+                .collect(),
+            earlier: shared.describe_earlier(&self.class),
+            problems,
+        })
+    }
+
+    /// Returns the student's points for each criterion, by the criterion's name. The criteria of an
+    /// exercise that was not handed in need no points.
+    fn list_criterion_marks(
+        &self,
+        student: &Student,
+        standing: &Standing<'_>,
+    ) -> BTreeMap<String, CriterionMarks> {
+        let mut marks_by_name = BTreeMap::new();
+        for criterion in &self.criteria {
+            let mut marks = standing.criterion_marks(criterion);
+            if marks.stage == Stage::Unmarked && !has_handed_in(student, &criterion.exercise) {
+                marks.stage = Stage::Missing;
+            }
+            marks_by_name.insert(criterion.name.clone(), marks);
+        }
+        marks_by_name
+    }
+
+    /// Returns all hand marks of the class: the entries of the markers' `files` and of the sheet.
+    pub(crate) fn store<'a>(&'a self, files: &'a MarkerFiles) -> Store<'a> {
+        Store::new(&self.class, &self.catalog, files, Arc::clone(&self.sheet))
+    }
+
+    pub(crate) fn student(&self, id: &str) -> Result<&Student, RequestError> {
+        let students = &self.class.state.students;
+        match students.binary_search_by(|student| student.id.as_str().cmp(id)) {
+            Ok(index) => Ok(&students[index]),
+            Err(_) => Err(RequestError::UnknownStudent { id: id.to_owned() }),
+        }
+    }
+
+    fn criterion(&self, name: &str) -> Result<&ManualCriterion, RequestError> {
+        let found = self.criteria.iter().find(|it| it.name == name);
+        found.ok_or_else(|| RequestError::UnknownCriterion {
+            name: name.to_owned(),
+        })
+    }
+}
+
+/// Returns whether the upload that counts for `student` may have files for `exercise`.
+fn has_handed_in(student: &Student, exercise: &ExerciseId) -> bool {
+    let Some(upload) = &student.upload else {
+        return false;
+    };
+    let is_readable = !upload.key.is_empty();
+    let lacks_exercise = upload.work.get(exercise) == Some(&None);
+    is_readable && !lacks_exercise
+}
+
+/// Returns the name of the student's team, which is empty for a placeholder such as `none`.
+pub(crate) fn team_of(student: &Student) -> String {
+    if is_placeholder(&student.team) {
+        return String::new();
+    }
+    student.team.clone()
+}

@@ -1,0 +1,24 @@
+//! The names of the files in a class directory that several modules know, relative to that
+//! directory.
+
+use std::path::{Path, PathBuf};
+
+/// The current state of the class.
+pub(crate) const STATE_FILE: &str = "class.json";
+/// The folder with a copy of each earlier state.
+pub(crate) const HISTORY: &str = "history";
+/// The instructor's adjustments, choices of attempts and excuses.
+pub(crate) const ADJUSTMENTS: &str = "adjustments.toml";
+/// The instructor's points for the criteria that are marked by hand.
+pub(crate) const HAND_MARKS: &str = "hand-marks.csv";
+/// The folder in which each marker has a folder of points and comments.
+pub(crate) const MARKS: &str = "marks";
+/// The list of the outputs that moulinette wrote.
+pub(crate) const LEDGER: &str = ".outputs.json";
+/// The folder with a copy of the rubrics, which the instructor may edit.
+pub(crate) const APPLIED_RUBRICS: &str = "applied-rubrics";
+
+/// Returns the path of the state with this `number` in the history of the class in `dir`.
+pub(crate) fn history_file(dir: &Path, number: u32) -> PathBuf {
+    dir.join(format!("{HISTORY}/{number:04}.json"))
+}

@@ -1,0 +1,5 @@
+//! Grades the uploads that have no stored result, on this host or on a cluster.
+
+pub mod extra_crates;
+pub(crate) mod local;
+pub(crate) mod slurm;

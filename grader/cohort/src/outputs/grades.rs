@@ -1,0 +1,160 @@
+//! `grades.csv`: one line per student.
+
+use std::collections::BTreeMap;
+use std::io;
+
+use jiff::tz::TimeZone;
+
+use crate::{Row, Status, Upload, safe_cell};
+use moulinette_model::dates;
+use moulinette_model::ids::ExerciseId;
+use moulinette_model::points::Points;
+
+const COLUMNS_BEFORE_EXERCISES: [&str; 9] = [
+    "id",
+    "name",
+    "email",
+    "team",
+    "status",
+    "mark",
+    "mark_at_most",
+    "letter",
+    "passed",
+];
+const COLUMNS_AFTER_EXERCISES: [&str; 7] = [
+    "submitted_at",
+    "days_late",
+    "attempt",
+    "attempts",
+    "upload",
+    "attention",
+    "notes",
+];
+
+/// Returns a writer for a CSV file. The file starts with a byte order mark, which Excel needs to
+/// read UTF-8.
+pub(crate) fn writer() -> csv::Writer<Vec<u8>> {
+    csv::Writer::from_writer(Vec::from("\u{feff}"))
+}
+
+/// Returns two cells for the student: `attention`, with the kinds of attention, and `notes`, with
+/// their texts.
+pub(crate) fn attention_cells(row: &Row<'_>) -> [String; 2] {
+    let notes = Vec::from_iter(row.attention.iter().map(|item| item.text.as_str()));
+    [row.list_concerns(), notes.join("; ")]
+}
+
+/// Returns the contents of `grades.csv`, with a column for each of `exercises` and times in `zone`.
+///
+/// While hand marks are awaited, the column `automatic_part` is added. It comes last, so that the
+/// other columns keep their positions.
+pub(crate) fn render(
+    rows: &[Row<'_>],
+    exercises: &[ExerciseId],
+    zone: &TimeZone,
+) -> io::Result<Vec<u8>> {
+    let mut header = Vec::from(COLUMNS_BEFORE_EXERCISES);
+    header.extend(exercises.iter().map(ExerciseId::as_str));
+    header.extend(COLUMNS_AFTER_EXERCISES);
+    let has_automatic_parts = rows.iter().any(|row| row.automatic_part.is_some());
+    if has_automatic_parts {
+        header.push("automatic_part");
+    }
+
+    let mut csv = writer();
+    csv.write_record(header)?;
+    for row in rows {
+        let mut cells = cells(row, exercises, zone);
+        if has_automatic_parts {
+            cells.push(mark_cell(row.automatic_part));
+        }
+        csv.write_record(cells.iter().map(|cell| safe_cell(cell)))?;
+    }
+    csv.into_inner().map_err(csv::IntoInnerError::into_error)
+}
+
+/// Returns the `old` contents of `grades.csv`, in which the lines of `new`, the same file for some
+/// students, replace those students' lines. Returns `None` if `old` lacks a line or a column.
+pub(crate) fn replace_lines(old: &[u8], new: &[u8]) -> Option<Vec<u8>> {
+    let mut old_reader = csv::Reader::from_reader(old);
+    let mut new_reader = csv::Reader::from_reader(new);
+    let header = old_reader.headers().ok()?.clone();
+
+    // Only the last column, `automatic_part`, comes and goes.
+    if new_reader.headers().ok()?.len() > header.len() {
+        return None;
+    }
+
+    let mut replacements = BTreeMap::new();
+    for line in new_reader.records() {
+        let mut line = line.ok()?;
+        if line.len() < header.len() {
+            line.push_field("");
+        }
+        replacements.insert(line[0].to_owned(), line);
+    }
+
+    let mut csv = writer();
+    csv.write_record(&header).ok()?;
+    for line in old_reader.records() {
+        let line = line.ok()?;
+        let replacement = replacements.remove(&line[0]);
+        csv.write_record(&replacement.unwrap_or(line)).ok()?;
+    }
+
+    if !replacements.is_empty() {
+        return None;
+    }
+    csv.into_inner().ok()
+}
+
+/// Returns the cells of one student's line in `grades.csv`, in the order of the header. There is a
+/// cell with the mark for each of `exercises`, and times are shown in `zone`.
+fn cells(row: &Row<'_>, exercises: &[ExerciseId], zone: &TimeZone) -> Vec<String> {
+    let student = row.student;
+    let mut cells = vec![
+        student.id.to_string(),
+        student.name.clone(),
+        student.email.clone(),
+        student.team.clone(),
+        row.status.to_string(),
+        mark_cell(row.mark),
+        mark_cell(row.mark_at_most),
+        optional_cell(row.letter.as_ref()),
+        optional_cell(row.passed),
+    ];
+
+    for id in exercises {
+        cells.push(mark_cell(row.exercises.get(id).copied()));
+    }
+
+    // An absentee has no upload. With the status `conflict`, it is not known which upload counts.
+    let (submitted_at, upload) = match row.status {
+        Status::Absent | Status::Conflict => (None, None),
+        _ => (student.submitted_at, student.upload.as_ref()),
+    };
+    let is_lateness_known = row.mark.is_some() && student.submitted_at.is_some();
+    cells.extend([
+        optional_cell(submitted_at.map(|time| dates::show_exactly(time, zone))),
+        optional_cell(is_lateness_known.then_some(row.days_late)),
+        optional_cell(row.attempt),
+        student.attempts.len().to_string(),
+        optional_cell(upload.map(Upload::label)),
+    ]);
+    cells.extend(attention_cells(row));
+    cells
+}
+
+fn mark_cell(mark: Option<Points>) -> String {
+    match mark {
+        Some(mark) => format!("{:.2}", mark.number()),
+        None => String::new(),
+    }
+}
+
+fn optional_cell(value: Option<impl ToString>) -> String {
+    match value {
+        Some(value) => value.to_string(),
+        None => String::new(),
+    }
+}

@@ -1,0 +1,280 @@
+//! The result of scoring one student: a line of the table of grades, and a scorecard.
+//!
+//! A [`Scorer`] computes such an [`Entry`] from the stored results. [`stream`] runs the scoring for
+//! a whole class in parallel.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::{Attention, Class, Concern, Outcome, Status, Student};
+use moulinette_model::ids::ExerciseId;
+use moulinette_model::message::Message;
+use moulinette_model::points::Points;
+use moulinette_model::repetition::RepetitionCause;
+use moulinette_model::rules::CourseRules;
+use moulinette_model::scale::Scale;
+use moulinette_model::verdict::Verdict;
+use moulinette_report::diff::Marks;
+use moulinette_score::scorecard::{Scorecard, State};
+
+mod parallel;
+mod scorer;
+
+pub(crate) use parallel::stream;
+pub(crate) use scorer::Scorer;
+
+/// The result of scoring one student. Scorecards are too large to keep for a whole class, so only
+/// the [`Row`] is kept.
+#[derive(Debug)]
+pub(crate) struct Entry<'a> {
+    /// The student's line in the table of grades.
+    pub(crate) row: Row<'a>,
+    /// The instructor's scorecard. Present if there is a mark, or if hand marks are awaited.
+    pub(crate) card: Option<Scorecard>,
+}
+
+/// A student's line in the table of grades.
+#[derive(Debug, Clone)]
+pub struct Row<'a> {
+    /// The student.
+    pub student: &'a Student,
+    /// The stage that grading reached.
+    pub(crate) status: Status,
+    /// The explanation of the status, which is empty for the status `graded`.
+    pub(crate) reason: String,
+    /// The scale of the marks.
+    pub(crate) scale: Scale,
+    /// The lowest passing mark on the course's scale.
+    pub(crate) pass_mark: Points,
+    /// The overall mark. For a provisional mark, this is the lower bound.
+    pub mark: Option<Points>,
+    /// The upper bound of a provisional mark.
+    pub(crate) mark_at_most: Option<Points>,
+    /// The mark from the checks alone, rescaled to the maximum, while hand marks are awaited.
+    pub automatic_part: Option<Points>,
+    /// The letter grade that the course gives for the mark.
+    pub(crate) letter: Option<String>,
+    /// Whether the mark reaches the pass mark. `None` if there is no mark, or if a provisional mark
+    /// could still pass or fail.
+    pub passed: Option<bool>,
+    /// The greatest number of days by which an exercise was late.
+    pub(crate) days_late: u32,
+    /// The marks of the exercises that were submitted or marked by hand.
+    pub(crate) exercises: BTreeMap<ExerciseId, Points>,
+    /// The number of the attempt that counts, from 1.
+    pub(crate) attempt: Option<usize>,
+    /// Whether an adjustment that applies sets the student's whole mark.
+    pub(crate) is_set_by_hand: bool,
+    /// Whether the mark is the total of a term, which no adjustment can set.
+    pub(crate) is_total: bool,
+    /// The things about this student that need attention, most urgent first.
+    pub attention: Vec<Attention>,
+}
+
+impl<'a> Row<'a> {
+    /// Returns the line in the table of grades for a student who has no mark. `reason` explains the
+    /// `status`.
+    pub(crate) fn unmarked(student: &'a Student, status: Status, reason: String) -> Self {
+        Self {
+            student,
+            status,
+            reason,
+            scale: Scale::default(),
+            pass_mark: Points::ZERO,
+            mark: None,
+            mark_at_most: None,
+            automatic_part: None,
+            letter: None,
+            passed: None,
+            days_late: 0,
+            exercises: BTreeMap::new(),
+            attempt: None,
+            is_set_by_hand: false,
+            is_total: false,
+            attention: Vec::new(),
+        }
+    }
+
+    /// Returns the student's line with the status and the mark that the class has recorded in
+    /// `outcome`, under these `rules`. The other cells are empty.
+    pub(crate) fn recorded(student: &'a Student, outcome: &Outcome, rules: &CourseRules) -> Self {
+        Self {
+            mark: outcome.marks.overall,
+            scale: rules.scale,
+            pass_mark: rules.scale.threshold(rules.pass_mark),
+            ..Self::unmarked(student, outcome.status, String::new())
+        }
+    }
+
+    /// Returns the kinds of attention for which the student is listed, separated by spaces.
+    pub(crate) fn list_concerns(&self) -> String {
+        let mut kinds = Vec::from_iter(self.attention.iter().map(|item| item.concern.to_string()));
+        kinds.dedup();
+        kinds.join(" ")
+    }
+
+    /// Returns whether this student's work got no mark because of an unsolved problem, which makes
+    /// the run end with an error.
+    pub fn has_gap(&self) -> bool {
+        self.status.is_gap_for(self.student)
+    }
+}
+
+impl<'a> Entry<'a> {
+    /// Returns this student's result in the form in which `class.json` records it: the status, the
+    /// marks, and the keys of the stored files that the marks came from.
+    pub(crate) fn outcome(&self, class: &Class) -> Outcome {
+        // `row` is the student's line in the table of grades. A student who awaits hand marks has a
+        // scorecard, but no mark to record.
+        let row = &self.row;
+        let mut marks = match &self.card {
+            Some(card) if row.mark.is_some() => Marks::from(card),
+            _ => Marks::default(),
+        };
+
+        // A provisional mark has an upper bound. Take the bound from the row, and not from the
+        // scorecard. If the best attempt counts, another provisional attempt may still turn out
+        // higher, and only the row includes that.
+        marks.at_most = row.mark_at_most;
+
+        // These keys name the stored sources and results. They stay empty if no attempt counts.
+        let mut upload_key = String::new();
+        let mut other_files_key = String::new();
+        let mut results_key = String::new();
+        if let Some(number) = row.attempt {
+            let upload = class.state.upload_of(row.student.attempt(number));
+            upload_key = upload.key.clone();
+            other_files_key = upload.other_files.clone();
+            results_key = class.results_key(upload);
+        }
+
+        // Record the kinds of attention that the student is listed for. `Withheld` means that the
+        // report hides the hidden checks until the due date. That depends on the current time, so
+        // it is not recorded.
+        let mut concerns: BTreeSet<_> = row.attention.iter().map(|item| item.concern).collect();
+        concerns.remove(&Concern::Withheld);
+
+        Outcome {
+            concerns,
+            status: row.status,
+            marks,
+            attempt: row.attempt,
+            attempts: row.student.attempts.len(),
+            upload: upload_key,
+            other_files: other_files_key,
+            results: results_key,
+            days_late: row.days_late,
+            adjustments: self.card.as_ref().map_or(0, |card| card.adjustments.len()),
+        }
+    }
+
+    fn unmarked(student: &'a Student, status: Status, reason: String) -> Self {
+        let row = Row::unmarked(student, status, reason);
+        Self { row, card: None }
+    }
+
+    /// Returns the result of scoring `student`: the scorecard `card`, and a row for the table of
+    /// grades that summarises the scorecard. The caller sets the row's `attempt` and `attention`.
+    fn marked(student: &'a Student, card: Scorecard) -> Self {
+        // Start from a row without a mark, and copy the mark from the scorecard.
+        let (status, reason) = status_of(&card);
+        let mut row = Row::unmarked(student, status, reason);
+        row.scale = card.scale;
+        row.pass_mark = card.pass_mark;
+        row.mark = card.mark;
+        row.mark_at_most = card.mark_at_most;
+        row.letter = card.letter.clone();
+
+        // Passing is undecided if the range of a provisional mark includes both a pass and a
+        // failure.
+        if !card.is_pass_undecided() {
+            row.passed = Some(card.passed);
+        }
+
+        for exercise in &card.exercises {
+            // An exercise that was not submitted is listed only if hand marks or adjustments give
+            // it points.
+            let has_mark = exercise.state != State::Missing || exercise.percentage > Points::ZERO;
+            if !has_mark {
+                continue;
+            }
+
+            // `exact` is the exercise's unrounded result, which is rounded here on the course's
+            // scale.
+            row.exercises
+                .insert(exercise.id.clone(), card.scale.mark(&exercise.exact));
+            if let Some(late) = &exercise.late {
+                row.days_late = row.days_late.max(late.days);
+            }
+        }
+
+        Self {
+            row,
+            card: Some(card),
+        }
+    }
+}
+
+/// Returns the status of a student who has this scorecard, and an explanation of the status for the
+/// instructor. The explanation is empty for the status `graded`.
+fn status_of(card: &Scorecard) -> (Status, String) {
+    let is_empty = card
+        .exercises
+        .iter()
+        .all(|exercise| exercise.state == State::Missing);
+    if is_empty {
+        // The scorecard's notes, if there are any, say why no exercise was found in the upload.
+        let notes = Message::join(&card.notes, "; ");
+        let reason = if notes.is_empty() {
+            "the upload has none of the exercises; check that it is for this assignment".to_owned()
+        } else {
+            notes
+        };
+        return (Status::Empty, reason);
+    }
+
+    // An unsteady check gave different verdicts when it was repeated.
+    if let Some(check) = unsteady_check(card) {
+        let reason = format!(
+            "{check} both failed and passed without a fault of the host, so the mark is a range; \
+             look for code that depends on timing or chance before you grade again"
+        );
+        return (Status::Provisional, reason);
+    }
+    if card.has_inconclusive_check() {
+        let reason =
+            "a check was inconclusive, so the mark is a range; the next grading tries it again";
+        return (Status::Provisional, reason.to_owned());
+    }
+    if let Some(exercise) = card.exercises.iter().find(|it| it.awaits_completion()) {
+        let reason = format!(
+            "{} lacks the declarations of its completion, so the mark is a range; ask for a new \
+             upload, or give `rescore` the option `--require-completions` to make the lower bound final",
+            exercise.id
+        );
+        return (Status::Provisional, reason);
+    }
+    (Status::Graded, String::new())
+}
+
+/// Names the first check that is inconclusive because it both failed and passed when it was run
+/// again, without a known cause.
+fn unsteady_check(card: &Scorecard) -> Option<String> {
+    for exercise in &card.exercises {
+        let Some(exercise_timing) = card.timing.exercises.get(&exercise.id) else {
+            continue;
+        };
+
+        for check in &exercise.checks {
+            // The timing of a check records why the check was repeated.
+            let Some(timing) = exercise_timing.checks.get(&check.id) else {
+                continue;
+            };
+            let mut repetitions = timing.repetitions.iter();
+            let has_unknown_cause = repetitions.any(|run| run.cause == RepetitionCause::Unknown);
+            if check.verdict == Verdict::Inconclusive && has_unknown_cause {
+                return Some(format!("`{}` of {}", check.id, exercise.id));
+            }
+        }
+    }
+    None
+}

@@ -1,0 +1,359 @@
+//! Scores students from their stored results, and selects the attempt that counts.
+
+use jiff::Timestamp;
+
+use super::Entry;
+use crate::decisions::adjustments;
+use crate::decisions::hand_sheet::HandSheet;
+use crate::decisions::marking::Store;
+use crate::uploads::attempts;
+use crate::{Class, CohortError, Record, Status, Student};
+use moulinette_course::catalog::Catalog;
+use moulinette_engine::grade::Grading;
+use moulinette_model::adjustment::{Adjustment, Choice, Decisions, HandMarks};
+use moulinette_model::attempts::AttemptRule;
+use moulinette_model::rules::CourseRules;
+use moulinette_score::scorecard::Scorecard;
+
+mod acceptance;
+mod manual;
+mod so_far;
+
+/// Scores the students of a class. Nothing is compiled or written.
+pub(crate) struct Scorer<'a> {
+    pub(crate) class: &'a Class,
+    pub(crate) catalog: &'a Catalog,
+    decisions: Decisions,
+    hand_marks: Store<'a>,
+}
+
+impl<'a> Scorer<'a> {
+    /// Creates a scorer for `class`. Fails if its adjustments or its sheet are invalid.
+    pub(crate) fn new(class: &'a Class, catalog: &'a Catalog) -> Result<Self, CohortError> {
+        Self::with_hand_marks(class, catalog, Store::of(class, catalog)?)
+    }
+
+    /// Creates a scorer with `hand_marks` in place of the hand marks in the state of `class`.
+    pub(crate) fn with_hand_marks(
+        class: &'a Class,
+        catalog: &'a Catalog,
+        hand_marks: Store<'a>,
+    ) -> Result<Self, CohortError> {
+        Ok(Self {
+            class,
+            catalog,
+            decisions: adjustments::parse(class, catalog.rules.scale)?,
+            hand_marks,
+        })
+    }
+
+    /// Returns how the attempt that counts is selected for `student`: by the instructor's
+    /// `[[choice]]` if there is one, and otherwise by the course's rule.
+    pub(crate) fn choice(&self, student: &Student) -> Choice {
+        let own = adjustments::choice(&self.class.state, &self.decisions, student);
+        own.unwrap_or(Choice::Rule(self.catalog.rules.attempts))
+    }
+
+    /// Returns the class's sheet of hand marks.
+    pub(crate) fn sheet(&self) -> &HandSheet {
+        &self.hand_marks.sheet
+    }
+
+    /// Returns the student's row of grades and scorecard, for the attempt that counts. Fails if
+    /// stored results cannot be read.
+    pub(crate) fn mark<'s>(&self, student: &'s Student) -> Result<Entry<'s>, CohortError> {
+        self.mark_with_free_days(student, 0)
+    }
+
+    /// Scores the student's attempt that counts, with `free_days` free late days: that many days of
+    /// lateness cost no points.
+    pub(crate) fn mark_with_free_days<'s>(
+        &self,
+        student: &'s Student,
+        free_days: u32,
+    ) -> Result<Entry<'s>, CohortError> {
+        if let Some(excuse) = self.decisions.excused.get(student.id.as_str()) {
+            let reason = format!("excused: {excuse}");
+            return Ok(Entry::unmarked(student, Status::Excused, reason));
+        }
+
+        let rules = self.rules_of(student, free_days);
+        let automatic = self.mark_automatically(student, &rules)?;
+
+        let mut entry = self.add_hand_marks(automatic, &rules)?;
+        let number = entry.row.attempt;
+        entry.row.is_set_by_hand =
+            adjustments::sets_mark(self.class, &self.decisions, student, number);
+        self.review_acceptance(&mut entry)?;
+
+        // Advice on adjustments needs the scale even for a student who has no mark.
+        if entry.card.is_none() {
+            entry.row.scale = rules.scale;
+            entry.row.pass_mark = rules.scale.threshold(rules.pass_mark);
+        }
+        Ok(entry)
+    }
+
+    /// Scores attempt `number` as if it counted, with `free_days` days late that cost nothing.
+    pub(crate) fn mark_given_attempt<'s>(
+        &self,
+        student: &'s Student,
+        number: usize,
+        free_days: u32,
+    ) -> Result<Entry<'s>, CohortError> {
+        let rules = self.rules_of(student, free_days);
+        let automatic = self.mark_attempt(student, number, &rules)?;
+        self.add_hand_marks(automatic, &rules)
+    }
+
+    /// Selects the attempt of `student` that counts, and scores that attempt without hand marks.
+    /// `rules` are the course's rules with the student's own due dates.
+    ///
+    /// The returned `Entry` is the student's row of grades, with a scorecard if there is a mark.
+    fn mark_automatically<'s>(
+        &self,
+        student: &'s Student,
+        rules: &CourseRules,
+    ) -> Result<Entry<'s>, CohortError> {
+        // The choice is one attempt that the instructor named, or the rule "latest" or "best".
+        // Score each attempt that may count under it.
+        let choice = self.choice(student);
+        let mut candidates = Vec::new();
+        for number in self.candidate_numbers(student, choice)? {
+            candidates.push(self.mark_attempt(student, number, rules)?);
+        }
+
+        // Until all candidates have a mark, it is unknown which counts. Return the last candidate
+        // without a mark, whose status gives the reason.
+        if let Some(unmarked) = candidates.iter().rposition(|entry| entry.card.is_none()) {
+            return Ok(candidates.swap_remove(unmarked));
+        }
+
+        // The rule "latest" has several candidates if the order of the attempts is unknown. That is
+        // a conflict only if their marks differ.
+        if choice == Choice::Rule(AttemptRule::Latest) && !have_same_marks(&candidates) {
+            let reason = self.describe_conflict(student, &candidates);
+            return Ok(Entry::unmarked(student, Status::Conflict, reason));
+        }
+
+        match take_highest_mark(candidates) {
+            Some(entry) => Ok(entry),
+            None => Ok(without_attempts(student)),
+        }
+    }
+
+    /// Returns the numbers, from 1, of the attempts that may count under `choice`.
+    fn candidate_numbers(
+        &self,
+        student: &Student,
+        choice: Choice,
+    ) -> Result<Vec<usize>, CohortError> {
+        match choice {
+            Choice::Attempt(number) => Ok(vec![number]),
+            Choice::Rule(AttemptRule::Best) => self.list_accepted(student),
+            Choice::Rule(AttemptRule::Latest) => {
+                let numbers = self.list_accepted(student)?;
+                let accepted = Vec::from_iter(numbers.iter().map(|&it| *student.attempt(it)));
+                let latest = attempts::latest(&accepted, &self.class.state.uploads);
+                Ok(latest.into_iter().map(|place| numbers[place - 1]).collect())
+            }
+        }
+    }
+
+    /// Scores the student's attempt `number`, counted from 1, with its adjustments but without hand
+    /// marks. `rules` are the course's rules with the student's own due dates.
+    ///
+    /// Returns the student's row of grades and scorecard. If the attempt has no usable results, the
+    /// row's status is `pending` or `failed`, and there is no scorecard.
+    fn mark_attempt<'s>(
+        &self,
+        student: &'s Student,
+        number: usize,
+        rules: &CourseRules,
+    ) -> Result<Entry<'s>, CohortError> {
+        let attempt = student.attempt(number);
+        let upload = self.class.state.upload_of(attempt);
+
+        // `record` holds the stored results of the upload, and is `None` if the upload is not
+        // graded yet.
+        let record = self.class.record(upload)?;
+        let questions = self.class.ask_about_crates(record.as_ref());
+
+        // `describe_unread` gives a reason if the stored upload lacks an exercise that was added to
+        // the class later.
+        let mut entry = if let Some(reason) = self.describe_unread(student, number) {
+            Entry::unmarked(student, Status::Pending, reason)
+        } else if let Some(reason) = record.as_ref().and_then(Record::failure) {
+            Entry::unmarked(student, Status::Failed, reason)
+        } else if let Some(first) = questions.first() {
+            let mut waiting = Entry::unmarked(student, Status::Pending, first.text.clone());
+            waiting.row.attention = questions;
+            waiting
+        } else if let Some(Record::Graded(grading)) = record {
+            let (applied, attention) =
+                adjustments::select(self.class, &self.decisions, student, Some(number))?;
+            let hand_marks = None;
+            let card = self.score(rules, attempt.submitted_at, *grading, hand_marks, &applied);
+            let mut graded = Entry::marked(student, card);
+            graded.row.attention = attention;
+            graded
+        } else {
+            Entry::unmarked(student, Status::Pending, "not graded yet".to_owned())
+        };
+
+        entry.row.attempt = Some(number);
+        Ok(entry)
+    }
+
+    /// Returns the reason why the student's attempt `number` has no mark, if the attempt was stored
+    /// before an exercise was added to the class.
+    ///
+    /// Returns `None` for an earlier attempt under the rule `best`. Such an attempt may be gone
+    /// from the LMS, so that it can never be read again. It therefore still competes for the best
+    /// mark, with only the exercises that were stored.
+    pub(crate) fn describe_unread(&self, student: &Student, number: usize) -> Option<String> {
+        let state = &self.class.state;
+        let upload = state.upload_of(student.attempt(number));
+        let exercise = upload.unread(self.catalog.packages.keys())?;
+
+        let is_latest = attempts::latest(&student.attempts, &state.uploads).contains(&number);
+        if !is_latest && self.choice(student) == Choice::Rule(AttemptRule::Best) {
+            return None;
+        }
+        Some(format!(
+            "the upload was stored before {exercise} was added to the class; grade a download that has it"
+        ))
+    }
+
+    /// Returns the course's rules with the student's own due dates and `free_days` free late days.
+    pub(crate) fn rules_of(&self, student: &Student, free_days: u32) -> CourseRules {
+        let mut rules = self.catalog.rules.clone();
+        for id in self.catalog.packages.keys() {
+            if let Some(due) = student.due_date(&self.catalog.rules, id) {
+                rules.late.exercises.insert(id.clone(), due);
+            }
+        }
+        rules.late.free_days = free_days;
+        rules.requires_completions = self.class.state.requires_completions;
+        rules
+    }
+
+    /// Applies the rubrics to the raw results in `grading`, with one student's submission time,
+    /// hand marks and adjustments.
+    fn score(
+        &self,
+        rules: &CourseRules,
+        submitted_at: Option<Timestamp>,
+        mut grading: Grading,
+        hand_marks: Option<HandMarks>,
+        adjustments: &[Adjustment],
+    ) -> Scorecard {
+        grading.session.submitted_at = submitted_at;
+        grading.session.hand_marks = hand_marks;
+
+        let mut card = grading.score(self.catalog, rules);
+        if !adjustments.is_empty() {
+            moulinette_score::adjust(&mut card, adjustments, &self.catalog.rules);
+        }
+        card
+    }
+
+    /// Returns the message that asks the instructor to choose among `candidates`, the attempts that
+    /// may each be the latest.
+    fn describe_conflict(&self, student: &Student, candidates: &[Entry<'_>]) -> String {
+        if self.class.state.is_synced() {
+            return self.describe_versions(student, candidates);
+        }
+
+        let mut options = Vec::new();
+        for Entry { row, .. } in candidates {
+            if let (Some(number), Some(mark)) = (row.attempt, row.mark) {
+                let upload = self.class.state.upload_of(student.attempt(number));
+                options.push(format!(
+                    "attempt {number} (`{}`, mark {})",
+                    upload.label(),
+                    mark.number()
+                ));
+            }
+        }
+
+        let owner = if student.team.is_empty() {
+            String::new()
+        } else {
+            format!(" of team {}", student.team)
+        };
+        format!(
+            "the latest upload{owner} may be {}; add a `[[choice]]` to adjustments.toml",
+            options.join(" or ")
+        )
+    }
+
+    /// Like [`Self::describe_conflict`], for a synced class. Its `candidates` are the versions in
+    /// one upload, and their numbers are not those of Moodle's attempts.
+    fn describe_versions(&self, student: &Student, candidates: &[Entry<'_>]) -> String {
+        let mut options = Vec::new();
+        for Entry { row, .. } in candidates {
+            if let (Some(number), Some(mark)) = (row.attempt, row.mark) {
+                let upload = self.class.state.upload_of(student.attempt(number));
+                options.push(format!(
+                    "`attempt = {number}` for `{}` (mark {})",
+                    upload.found.version,
+                    mark.number()
+                ));
+            }
+        }
+
+        format!(
+            "the last upload has several versions of the work; wait for the next upload, or add a \
+             `[[choice]]` to adjustments.toml with {}. These numbers count the versions of all \
+             uploads, and not Moodle's attempts",
+            options.join(" or ")
+        )
+    }
+}
+
+fn have_same_marks(entries: &[Entry<'_>]) -> bool {
+    let Some((first, others)) = entries.split_first() else {
+        return true;
+    };
+    others.iter().all(|other| {
+        other.row.mark == first.row.mark && other.row.mark_at_most == first.row.mark_at_most
+    })
+}
+
+/// Returns the candidate with the highest mark, or the last of several with that mark. The result
+/// is provisional if another candidate's provisional mark could still turn out higher.
+fn take_highest_mark(candidates: Vec<Entry<'_>>) -> Option<Entry<'_>> {
+    let highest_bound = candidates
+        .iter()
+        .filter_map(|entry| entry.row.mark_at_most)
+        .max();
+    let mut best = candidates.into_iter().max_by_key(|entry| entry.row.mark)?;
+
+    let own_bound = best.row.mark_at_most.or(best.row.mark);
+    if highest_bound > own_bound {
+        best.row.status = Status::Provisional;
+        best.row.mark_at_most = highest_bound;
+        best.row.reason =
+            "a check of another attempt was inconclusive, and that attempt may be the best"
+                .to_owned();
+    }
+    Some(best)
+}
+
+/// Returns the row of grades, without a scorecard, for a student who has no attempt. The status is
+/// `failed` if the student's upload could not be read, and otherwise `absent`.
+fn without_attempts(student: &Student) -> Entry<'_> {
+    if let Some(upload) = &student.upload
+        && let Some(reason) = &upload.error
+    {
+        return Entry::unmarked(student, Status::Failed, reason.clone());
+    }
+
+    let reason = if student.attempts.is_empty() {
+        "no upload"
+    } else {
+        "no accepted upload"
+    };
+    Entry::unmarked(student, Status::Absent, reason.to_owned())
+}

@@ -1,0 +1,66 @@
+//! Keeps an upload from counting if it may profit from the private results in a final report.
+
+use super::Scorer;
+use crate::disk::layout::ADJUSTMENTS;
+use crate::scoring::entry::Entry;
+use crate::{Attention, CohortError, Concern, Student};
+use moulinette_model::adjustment::Choice;
+use moulinette_model::locale::msg;
+
+impl Scorer<'_> {
+    /// Returns the numbers, from 1, of the attempts among which the course's rule selects.
+    pub(crate) fn list_accepted(&self, student: &Student) -> Result<Vec<usize>, CohortError> {
+        let state = &self.class.state;
+
+        // A teacher who grades the last upload accepts it.
+        let accepts_all = match state.teachers_grades.get(&student.id) {
+            Some(grade) => grade.is_for_present_work(self.class, &self.decisions, student)?,
+            None => false,
+        };
+
+        let mut numbers = Vec::from_iter(1..=student.attempts.len());
+        if !accepts_all {
+            numbers.retain(|&number| !state.needs_acceptance(student, student.attempt(number)));
+        }
+        Ok(numbers)
+    }
+
+    /// Returns whether the last upload of `student` needs the instructor's acceptance, and lacks it.
+    pub(crate) fn has_unaccepted_upload(&self, student: &Student) -> Result<bool, CohortError> {
+        let last = student.attempts.len();
+        if last == 0 || self.choice(student) == Choice::Attempt(last) {
+            return Ok(false);
+        }
+        Ok(!self.list_accepted(student)?.contains(&last))
+    }
+
+    /// Tells the student and the instructor if the last upload is not accepted.
+    pub(super) fn review_acceptance(&self, entry: &mut Entry<'_>) -> Result<(), CohortError> {
+        let student = entry.row.student;
+        if !self.has_unaccepted_upload(student)? {
+            return Ok(());
+        }
+
+        if let Some(card) = &mut entry.card {
+            card.notes.push(msg!("note-not-accepted"));
+        }
+
+        let refusal = match entry.row.attempt {
+            Some(_) if matches!(self.choice(student), Choice::Attempt(_)) => return Ok(()),
+            Some(number) => format!("choose `attempt = {number}`"),
+            None if entry.row.is_set_by_hand => return Ok(()),
+            None => "add an adjustment with `mark = 0`".to_owned(),
+        };
+        let last = student.attempts.len();
+        let text = format!(
+            "attempt {last} came after the first final report, and does not count; to accept the \
+             upload, add a `[[choice]]` with `attempt = {last}` to {ADJUSTMENTS}, or grant an \
+             extension; to refuse the upload, {refusal}"
+        );
+        entry
+            .row
+            .attention
+            .push(Attention::new(Concern::Decision, text));
+        Ok(())
+    }
+}

@@ -1,0 +1,346 @@
+//! Collects the things in a scored class that need the instructor's attention.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::entry::{Entry, Scorer};
+use crate::{Attention, Class, ClassState, Concern, Platform, Row, Status, Student};
+use moulinette_course::catalog::Catalog;
+use moulinette_model::advise;
+use moulinette_model::ids::ExerciseId;
+use moulinette_model::points::Points;
+use moulinette_model::verdict::{CHANGED_SIGNATURE, MISPLACED_ENTRY, UNPLACED_FILE};
+use moulinette_score::scorecard::{ExerciseScore, Scorecard, State};
+
+mod attempt;
+mod missing_attempts;
+
+/// The list of things that need attention, most urgent first. Each item has the students that it
+/// concerns. An item without students concerns the whole class.
+pub type AttentionList<'a> = BTreeMap<Attention, Vec<&'a Student>>;
+
+/// Collects everything about one scored student that the instructor should look at. `entry` has the
+/// student's row of grades and scorecard. The remarks are added to the row's `attention`, sorted by
+/// urgency.
+pub(crate) fn review(scorer: &Scorer<'_>, entry: &mut Entry<'_>) {
+    let row = &entry.row;
+    let student = row.student;
+
+    // Start from the remarks that were made while matching uploads to students. Each of the
+    // `review` functions below gives one more remark or none.
+    let mut items = student.attention.clone();
+    items.extend(review_status(row));
+    items.extend(review_moodle(row));
+
+    // `card` is the scorecard of the attempt that counts, and `row.attempt` is its number.
+    if let Some(card) = &entry.card {
+        // Report refused or misplaced files, public signatures that differ from the starter's, and
+        // hidden checks that the report leaves out until the due date.
+        items.extend(card.exercises.iter().filter_map(review_files));
+        items.extend(card.exercises.iter().filter_map(review_signatures));
+        items.extend(review_withholding(scorer.class, card));
+        if let Some(number) = row.attempt {
+            // Report doubts about which attempt counts, and about its submission time. `choice` is
+            // the rule, or the instructor's choice, that selected the attempt.
+            let choice = scorer.choice(student);
+            items.extend(missing_attempts::review(
+                &scorer.class.state,
+                student,
+                number,
+                choice,
+            ));
+            items.extend(attempt::review_choice(scorer, student, number));
+            items.extend(attempt::review_time(scorer, student, number));
+        }
+    }
+
+    // Report a section that has no due date. The section comes from the roster, which has no line
+    // for the author of an `unmatched` upload.
+    let has_matched_work = row.attempt.is_some() && !student.unmatched;
+    if has_matched_work {
+        items.extend(review_section(scorer.catalog, student));
+    }
+    if scorer.class.state.unlisted.contains(&student.id) {
+        let text = "missing from the latest roster, and kept; `--remove ID` takes a student out of the class";
+        items.push(Attention::new(Concern::Roster, text));
+    }
+
+    // Report a teammate who is missing from the latest roster.
+    items.extend(review_team(&scorer.class.state, student));
+
+    entry.row.attention.extend(items);
+    entry.row.attention.sort();
+    entry.row.attention.dedup();
+}
+
+/// Returns the list of things that need attention: the remarks on the whole class, the `notes` on
+/// this run, and the remarks in `rows`. Students with the same remark share one item.
+pub(crate) fn list<'a>(
+    scorer: &Scorer<'_>,
+    rows: &[Row<'a>],
+    notes: &[Attention],
+) -> AttentionList<'a> {
+    let mut list = AttentionList::new();
+    for item in review_class(&scorer.class.state, scorer.catalog) {
+        list.insert(item, Vec::new());
+    }
+    for note in notes {
+        list.insert(note.clone(), Vec::new());
+    }
+
+    for row in rows {
+        for item in &row.attention {
+            list.entry(item.clone()).or_default().push(row.student);
+        }
+    }
+    list
+}
+
+/// Returns the exercises that a student has handed in, in the attempt that counts. `entry` has the
+/// student's scorecard.
+pub(crate) fn submitted_exercises(entry: &Entry<'_>) -> Vec<ExerciseId> {
+    let scores = entry.card.iter().flat_map(|card| &card.exercises);
+    scores
+        .filter(|score| score.state != State::Missing)
+        .map(|score| score.id.clone())
+        .collect()
+}
+
+/// Returns a remark if the instructor probably forgot `--assignment`: the class has no assignment,
+/// and all exercises that anybody `submitted` belong to one assignment. The other exercises then
+/// cost every student their points.
+pub(crate) fn review_selection(
+    class: &Class,
+    catalog: &Catalog,
+    submitted: &BTreeSet<ExerciseId>,
+) -> Option<Attention> {
+    if class.state.assignment.is_some() || submitted.is_empty() {
+        return None;
+    }
+
+    // Find an assignment that has all submitted exercises, and a graded exercise outside it.
+    let mut assignments = catalog.rules.assignments.iter();
+    let assignment = assignments
+        .find(|assignment| submitted.iter().all(|id| assignment.exercises.contains(id)))?;
+    let mut graded = class.state.settings.exercises.keys();
+    let example = graded.find(|id| !assignment.exercises.contains(id))?;
+
+    let name = &assignment.name;
+    let text = format!(
+        "no upload has an exercise outside `{name}`, but others such as {example} count as 0; \
+         to grade only that assignment, add `--assignment {name} --confirm`"
+    );
+    Some(Attention::new(Concern::Empty, text))
+}
+
+/// Returns the remarks on the class as a whole: input that had no effect, the roster's warnings,
+/// and times that cannot be trusted.
+fn review_class(state: &ClassState, catalog: &Catalog) -> Vec<Attention> {
+    let mut items = Vec::new();
+
+    // `ignored` has the files and folders of the latest download that belong to no upload.
+    if !state.ignored.is_empty() {
+        let text = format!(
+            "these entries are not uploads: {}; to grade a loose file, move it to STUDENT/EXERCISE/src/lib.rs",
+            state.ignored.join(", ")
+        );
+        items.push(Attention::new(Concern::Ignored, text));
+    }
+
+    // `lacking` has the exercises that a new class would grade, and that this class does not. A
+    // class with an assignment needs no remark: if the assignment has gained exercises, this run
+    // has already graded them or failed.
+    let lacking = state.lacking_exercises(&catalog.rules);
+    if state.assignment.is_none() && !lacking.is_empty() {
+        let ids: Vec<&str> = lacking.iter().map(|id| id.as_str()).collect();
+        let text = format!(
+            "the course now also has {}, which this class leaves out; when you next grade it, name the \
+             exercises that count with `--exercise`",
+            ids.join(", ")
+        );
+        items.push(Attention::new(Concern::Ignored, text));
+    }
+
+    let has_extensions = state
+        .students
+        .iter()
+        .any(|student| student.extension_days > 0 || student.due.is_some());
+    if has_extensions && !has_due_date(catalog) {
+        let text = "extensions have no effect, because course.toml sets no due date";
+        items.push(Attention::new(Concern::Ignored, text));
+    }
+
+    for student in &state.removed {
+        if is_in_latest_input(state, student) {
+            let id = &student.id;
+            let text = format!(
+                "{id} was removed, but is in the latest download or roster; `--reinstate {id}` undoes that"
+            );
+            items.push(Attention::new(Concern::Ignored, text));
+        }
+    }
+
+    if let Some(roster) = &state.roster {
+        for warning in &roster.warnings {
+            items.push(Attention::new(Concern::Roster, warning));
+        }
+    }
+
+    if state.platform == Platform::Classroom50 {
+        let text = "the submission times of Classroom 50 are commit dates, which students can set; `submitted_at` in \
+                    a roster replaces them";
+        items.push(Attention::new(Concern::Time, text));
+    }
+    items
+}
+
+/// Returns whether the latest roster lists `student`, or the latest download has their work.
+fn is_in_latest_input(state: &ClassState, student: &Student) -> bool {
+    let is_listed =
+        state.roster.is_some() && !student.unmatched && !state.unlisted.contains(&student.id);
+    let has_current_upload = student
+        .attempts
+        .iter()
+        .any(|attempt| state.upload_of(attempt).is_current);
+    is_listed || has_current_upload
+}
+
+/// Returns a remark if the student's team has a member whom the latest roster no longer lists. The
+/// student still shares that member's uploads.
+fn review_team(state: &ClassState, student: &Student) -> Option<Attention> {
+    let is_listed = !state.unlisted.contains(&student.id);
+    if state.unlisted.is_empty() || student.team.is_empty() || !is_listed {
+        return None;
+    }
+
+    let former = state
+        .students
+        .iter()
+        .find(|other| other.team == student.team && state.unlisted.contains(&other.id))?;
+    let text = format!(
+        "{} is missing from the latest roster, but still counts as a member of team {}",
+        former.id, student.team
+    );
+    Some(Attention::new(Concern::Roster, text))
+}
+
+/// Returns remarks on the facts in Moodle that the mark in `row` may not reflect.
+fn review_moodle(row: &Row<'_>) -> Vec<Attention> {
+    let mut items = Vec::new();
+    if row.student.has_early_files && row.days_late > 0 && !row.is_set_by_hand {
+        let text = "the submission was saved after the due date, but its files are older; if the \
+                    work was on time, grant an extension in Moodle";
+        items.push(Attention::new(Concern::Time, text));
+    }
+    if row.student.is_excluded && row.status != Status::Excused {
+        let text = "Moodle's gradebook excludes or drops this grade; if the mark should not count \
+                    for the term, excuse the student in adjustments.toml";
+        items.push(Attention::new(Concern::Conflict, text));
+    }
+    items
+}
+
+/// Returns a remark with the reason for the student's status, unless the status is `graded` or
+/// `excused`. An absentee who may own an unmatched upload already has a remark.
+fn review_status(row: &Row<'_>) -> Option<Attention> {
+    let may_have_upload = row.student.has_concern(Concern::Unmatched);
+    let concern = match row.status {
+        Status::Graded | Status::Excused => return None,
+        Status::Absent if may_have_upload => return None,
+        Status::Absent => Concern::Absent,
+        Status::Provisional => Concern::Provisional,
+        Status::Empty => Concern::Empty,
+        Status::Pending => Concern::Pending,
+        Status::Awaiting => Concern::Awaiting,
+        Status::Failed => Concern::Failed,
+        Status::Conflict => Concern::Conflict,
+    };
+    Some(Attention::new(concern, &row.reason))
+}
+
+/// Returns a remark for the instructor if `exercise` was not compiled because it breaks the policy.
+/// Also returns a remark if the exercise lost points, and the upload has a source file in a place
+/// where it was not graded.
+fn review_files(exercise: &ExerciseScore) -> Option<Attention> {
+    let id = &exercise.id;
+    if exercise.state == State::Refused {
+        let reason = exercise
+            .findings
+            .first()
+            .map_or("", |finding| finding.message.text.as_str());
+        return Some(Attention::new(
+            Concern::Refused,
+            format!("{id} was not compiled: {reason}"),
+        ));
+    }
+
+    if exercise.percentage >= Points::FULL {
+        return None;
+    }
+
+    // These findings report a source file that is not at the path that is graded. The lost points
+    // may then come from grading the wrong file.
+    let misplaced = exercise
+        .findings
+        .iter()
+        .find(|finding| [MISPLACED_ENTRY, UNPLACED_FILE].contains(&finding.rule.as_str()))?;
+    Some(Attention::new(
+        Concern::Ignored,
+        format!("{id}: {}", misplaced.message.text),
+    ))
+}
+
+/// Returns a remark if the student has changed a public signature, so that the tests get a value of
+/// a type that the student wrote. Such a type can pass any comparison, so the instructor should
+/// read the code.
+fn review_signatures(exercise: &ExerciseScore) -> Option<Attention> {
+    let mut findings = exercise.findings.iter();
+    let first = findings.find(|finding| finding.rule == CHANGED_SIGNATURE)?;
+
+    let text = format!(
+        "{}: read the code before you accept the mark; the report says: {}",
+        exercise.id, first.message.text
+    );
+    Some(Attention::new(Concern::Signature, text))
+}
+
+/// Returns a remark if the student's report leaves out the hidden checks, because the work is not
+/// due yet.
+fn review_withholding(class: &Class, card: &Scorecard) -> Option<Attention> {
+    let students_card = card.before_due.as_ref()?;
+    let time = students_card.withheld_until.as_ref()?;
+    let command = advise!("rescore {} --apply", class.dir.display());
+    let text = format!("the report leaves out hidden checks; run `{command}` after {time}");
+    Some(Attention::new(Concern::Withheld, text))
+}
+
+/// Returns a remark if an assignment has due dates by section, but no date for the student's
+/// section.
+fn review_section(catalog: &Catalog, student: &Student) -> Option<Attention> {
+    for id in catalog.packages.keys() {
+        let Some(assignment) = catalog.rules.due_assignment(id) else {
+            continue;
+        };
+        if assignment.sections.is_empty() || assignment.section_due(&student.section).is_some() {
+            continue;
+        }
+
+        let problem = match student.section.as_str() {
+            "" => "no `section` in the roster".to_owned(),
+            section => format!("the section `{section}` is not in course.toml"),
+        };
+        let sections: Vec<&str> = assignment.sections.keys().map(String::as_str).collect();
+        let text = format!(
+            "{problem}, so the assignment's own due date applies; its `sections` are `{}`",
+            sections.join("`, `")
+        );
+        return Some(Attention::new(Concern::Roster, text));
+    }
+    None
+}
+
+fn has_due_date(catalog: &Catalog) -> bool {
+    catalog
+        .packages
+        .keys()
+        .any(|id| catalog.rules.due(id).is_some())
+}

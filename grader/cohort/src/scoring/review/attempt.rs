@@ -1,0 +1,210 @@
+//! Finds reasons to doubt the attempt that counts, or its submission time.
+
+use super::has_due_date;
+use crate::scoring::entry::Scorer;
+use crate::uploads::attempts;
+use crate::{Attempt, Attention, Author, ClassState, Concern, Student, Upload};
+use moulinette_model::adjustment::Choice;
+use moulinette_model::attempts::AttemptRule;
+
+/// An attempt with its number, from 1, and its upload.
+struct Numbered<'a> {
+    number: usize,
+    attempt: &'a Attempt,
+    upload: &'a Upload,
+}
+
+impl<'a> Numbered<'a> {
+    fn new(state: &'a ClassState, student: &'a Student, number: usize) -> Self {
+        let attempt = student.attempt(number);
+        Self {
+            number,
+            attempt,
+            upload: state.upload_of(attempt),
+        }
+    }
+
+    /// Returns the student's other attempts, except attempts with the same work as this attempt.
+    fn alternatives(&self, state: &'a ClassState, student: &'a Student) -> Vec<Self> {
+        let mut alternatives = Vec::new();
+        for number in 1..=student.attempts.len() {
+            let other = Self::new(state, student, number);
+            // The files are compared only in the exercises that both uploads were read for. The
+            // keys also differ if the work on an exercise that was added later has changed.
+            if other.upload.key != self.upload.key || !other.upload.has_same_files(self.upload) {
+                alternatives.push(other);
+            }
+        }
+        alternatives
+    }
+}
+
+/// Returns a remark if there is a reason to doubt that the student's attempt `number` is the
+/// attempt that should count.
+pub(super) fn review_choice(
+    scorer: &Scorer<'_>,
+    student: &Student,
+    number: usize,
+) -> Option<Attention> {
+    let state = &scorer.class.state;
+    let counted = Numbered::new(state, student, number);
+    let others = counted.alternatives(state, student);
+
+    // The possible doubts depend on how the attempt was selected. Only the first is reported.
+    let doubt = match scorer.choice(student) {
+        Choice::Attempt(_) => describe_later_arrival(&counted, &others),
+        Choice::Rule(rule @ AttemptRule::Best) => describe_incomplete(state, student)
+            .or_else(|| describe_team_uploads(student, rule, &counted, &others)),
+        Choice::Rule(rule @ AttemptRule::Latest) => {
+            describe_returned_attempt(state, &counted, &others)
+                .or_else(|| describe_team_uploads(student, rule, &counted, &others))
+        }
+    };
+    let doubt = doubt.or_else(|| describe_departure(state, student, counted.upload))?;
+    Some(Attention::new(Concern::Attempts, doubt))
+}
+
+/// Returns a warning if one of the student's `others` attempts came in a later download than the
+/// attempt that the instructor has `chosen`.
+fn describe_later_arrival(chosen: &Numbered<'_>, others: &[Numbered<'_>]) -> Option<String> {
+    let later = others
+        .iter()
+        .find(|other| other.upload.download > chosen.upload.download)?;
+    Some(format!(
+        "attempt {} counts by your choice, although attempt {} arrived later",
+        chosen.number, later.number
+    ))
+}
+
+/// Returns a warning if one of the student's attempts was stored before an exercise was added. That
+/// attempt earns nothing for the exercise, so it might otherwise be the best.
+fn describe_incomplete(state: &ClassState, student: &Student) -> Option<String> {
+    let exercise = student.attempts.iter().find_map(|attempt| {
+        let upload = state.upload_of(attempt);
+        upload.unread(state.settings.exercises.keys())
+    })?;
+    Some(format!(
+        "the best attempt counts, but one was stored before {exercise} was added, and earns nothing for it; \
+         grade a download that has it, or add a `[[choice]]` to adjustments.toml"
+    ))
+}
+
+/// Returns a warning if `student` seems to have left a team. The upload that counts has several
+/// authors, and the latest download has new work by some of them, but no work by `student`.
+fn describe_departure(state: &ClassState, student: &Student, counted: &Upload) -> Option<String> {
+    let team = &counted.found.authors;
+    let mut attempts = student.attempts.iter();
+    let is_in_latest_download = attempts.any(|attempt| state.upload_of(attempt).is_current);
+    if team.len() <= 1 || is_in_latest_download {
+        return None;
+    }
+
+    let is_teammate = |author: &Author| team.iter().any(|member| member.is_same(author));
+    let mut uploads = state.uploads.iter();
+    let successor =
+        uploads.find(|upload| upload.is_current && upload.found.authors.iter().any(is_teammate))?;
+    Some(format!(
+        "`{}` counts, but its other authors have handed in `{}` without this student; check the team",
+        counted.name, successor.name
+    ))
+}
+
+/// Returns a warning if the latest download lacks the attempt that counts, and has an earlier
+/// attempt instead. The student may have returned to that earlier work.
+fn describe_returned_attempt(
+    state: &ClassState,
+    counted: &Numbered<'_>,
+    others: &[Numbered<'_>],
+) -> Option<String> {
+    if counted.upload.is_current {
+        return None;
+    }
+
+    let earlier = others.iter().find(|other| {
+        other.upload.is_current
+            && attempts::order(other.attempt, counted.attempt, &state.uploads).is_lt()
+    })?;
+    Some(format!(
+        "the latest download has the earlier attempt {}, and attempt {} still counts; a \
+         `[[choice]]` in adjustments.toml changes that",
+        earlier.number, counted.number
+    ))
+}
+
+/// Returns a message that says which upload counts, if the student's team handed in different work
+/// under several names. `rule` selected the attempt `counted` over the `others`.
+fn describe_team_uploads(
+    student: &Student,
+    rule: AttemptRule,
+    counted: &Numbered<'_>,
+    others: &[Numbered<'_>],
+) -> Option<String> {
+    // Gradescope gives each submission of the same people another name.
+    let has_several_names = others.iter().any(|other| {
+        let is_resubmission = other.upload.found.authors.len() > 1
+            && other.upload.found.has_authors_of(&counted.upload.found);
+        other.upload.name != counted.upload.name && !is_resubmission
+    });
+    if student.team.is_empty() || !has_several_names {
+        return None;
+    }
+    Some(format!(
+        "team {} has several uploads, and the {rule} counts: attempt {} (`{}`)",
+        student.team,
+        counted.number,
+        counted.upload.label()
+    ))
+}
+
+/// Returns a remark if the submission time of the student's attempt `number`, which counts, is
+/// missing or questionable. The points lost for lateness may then be wrong.
+pub(super) fn review_time(
+    scorer: &Scorer<'_>,
+    student: &Student,
+    number: usize,
+) -> Option<Attention> {
+    let state = &scorer.class.state;
+    let counted = Numbered::new(state, student, number);
+    let time = counted.attempt.submitted_at;
+
+    // Without a time, the work counts as on time. That matters only if it could be late.
+    if time.is_none() && counted.upload.found.late {
+        let text = "late according to the LMS, but nothing is deducted without `submitted_at`";
+        return Some(Attention::new(Concern::Time, text));
+    }
+    if !has_due_date(scorer.catalog) {
+        return None;
+    }
+    if time.is_none() {
+        let text =
+            "no submission time, so the work counts as on time; give `submitted_at` in a roster";
+        return Some(Attention::new(Concern::Time, text));
+    }
+
+    // The course's time zone and due date affected how the roster's times were read. `outdated_by`
+    // names either setting if the setting has changed since, so that the stored times may be wrong.
+    let rules = &scorer.catalog.rules;
+    let exercises = scorer.catalog.packages.keys();
+    let last_due = exercises.filter_map(|id| student.due_date(rules, id)).max();
+    if let Some(due) = last_due
+        && let Some(roster) = &state.roster
+        && let Some(setting) = roster.outdated_by(rules, due)
+    {
+        let text = format!(
+            "the course's {setting} has changed since the roster or the worksheet was read; give it again"
+        );
+        return Some(Attention::new(Concern::Time, text));
+    }
+
+    // Compare with the student's attempts that have other files. If such an attempt came in an
+    // earlier download but has the same submission time, the roster probably still has that
+    // attempt's time.
+    for other in counted.alternatives(state, student) {
+        let arrived_earlier = other.upload.download < counted.upload.download;
+        if arrived_earlier && other.attempt.submitted_at == time {
+            let text = "the attempt that counts has the time of an earlier one; give a roster with its own time";
+            return Some(Attention::new(Concern::Time, text));
+        }
+    }
+    None
+}

@@ -1,0 +1,170 @@
+//! Gives points back to a student, by adding an `[[adjustment]]` to `adjustments.toml`.
+//!
+//! The adjustment is like one that the instructor typed. The next update announces and records it.
+
+use serde::Deserialize;
+use toml::Value;
+
+use super::MarkSoFar;
+use crate::decisions::adjustments;
+use crate::decisions::marking::{Marking, RequestError, team_of};
+use crate::disk::layout::ADJUSTMENTS;
+use crate::disk::storage;
+use crate::{Class, CohortError, Student, class};
+use moulinette_model::adjustment::{Adjustment, Change};
+use moulinette_model::ids::ExerciseId;
+use moulinette_model::points::Points;
+
+const LOCK: &str = ".adjustments.lock";
+const MAX_REASON_BYTES: usize = 1000;
+
+/// Points that the instructor adds to one exercise of a student or a team.
+#[derive(Debug, Clone, Deserialize)]
+pub struct AdjustmentEdit {
+    /// The [version](crate::decisions::marking::Work::upload) of the upload that the instructor
+    /// saw.
+    upload: String,
+    exercise: ExerciseId,
+    /// The number to add to the exercise's mark, on the course's scale.
+    points: Points,
+    /// The explanation, which the student sees.
+    reason: String,
+}
+
+impl Marking {
+    /// Returns the mark that the student with this ID would have after `edit`. Nothing is saved.
+    pub fn preview_adjustment(
+        &self,
+        student: &str,
+        edit: &AdjustmentEdit,
+    ) -> Result<MarkSoFar, CohortError> {
+        let student = self.student(student)?;
+        self.score_in(&self.apply_adjustment(student, edit)?, student)
+    }
+
+    /// Adds `edit` to `adjustments.toml`, for the student with this ID and any team mates. The rest
+    /// of the file stays as it is.
+    ///
+    /// Does nothing if the same adjustment applies already, so a caller may safely retry.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the edit or the file is invalid, or if the student has another upload by now.
+    pub fn save_adjustment(&self, student: &str, edit: &AdjustmentEdit) -> Result<(), CohortError> {
+        let student = self.student(student)?;
+        let _lock = class::lock_file(&self.class().dir, LOCK, || {})?;
+        let adjusted = self.apply_adjustment(student, edit)?;
+
+        // If the file is a symbolic link, replace its target.
+        let path = self.class().dir.join(ADJUSTMENTS);
+        let path = path.canonicalize().unwrap_or(path);
+        storage::write(&path, adjusted.state.adjustments.as_bytes())?;
+        Ok(())
+    }
+
+    /// Returns a copy of the class in which `edit` applies to `student`. The adjustments of the
+    /// copy are those of the file, followed by `edit` unless the file has that adjustment already.
+    fn apply_adjustment(
+        &self,
+        student: &Student,
+        edit: &AdjustmentEdit,
+    ) -> Result<Class, CohortError> {
+        self.validate_adjustment(student, edit)?;
+        let attempt = self.shown_attempt(student).ok_or(RequestError::NoUpload)?;
+
+        let text = adjustments::read_file(&self.class().dir)?;
+        let unchanged = self.copy_with_adjustments(text.clone())?;
+        if self.has_adjustment(&unchanged, student, attempt, edit)? {
+            return Ok(unchanged);
+        }
+
+        let extended = self.copy_with_adjustments(append_table(&text, student, edit, attempt))?;
+        if !self.has_adjustment(&extended, student, attempt, edit)? {
+            return Err(RequestError::IneffectiveAdjustment.into());
+        }
+        Ok(extended)
+    }
+
+    /// Returns a copy of the class that has read `text` as its `adjustments.toml`.
+    fn copy_with_adjustments(&self, text: String) -> Result<Class, CohortError> {
+        let scale = self.catalog.rules.scale;
+
+        let mut class = self.class().clone();
+        class.state.adjustments = text;
+        class.state.judgements = adjustments::import(&class, &self.class().state, scale)?;
+        Ok(class)
+    }
+
+    /// Returns whether `class` applies an adjustment that equals `edit` to this `attempt`.
+    fn has_adjustment(
+        &self,
+        class: &Class,
+        student: &Student,
+        attempt: usize,
+        edit: &AdjustmentEdit,
+    ) -> Result<bool, CohortError> {
+        let decisions = adjustments::parse(class, self.catalog.rules.scale)?;
+        let (applied, _) = adjustments::select(class, &decisions, student, Some(attempt))?;
+        Ok(applied.iter().any(|adjustment| edit.matches(adjustment)))
+    }
+
+    fn validate_adjustment(
+        &self,
+        student: &Student,
+        edit: &AdjustmentEdit,
+    ) -> Result<(), RequestError> {
+        if edit.upload != student.counted_version() {
+            return Err(RequestError::ForeignUpload);
+        }
+        if !self.catalog.packages.contains_key(&edit.exercise) {
+            return Err(RequestError::UnknownExercise);
+        }
+
+        let maximum = self.catalog.rules.scale.maximum();
+        if edit.points == Points::ZERO || edit.points > maximum {
+            return Err(RequestError::InvalidAdjustmentPoints { maximum });
+        }
+
+        let reason = edit.reason.trim();
+        let is_one_line = !reason.contains(char::is_control);
+        if !is_one_line || !(1..=MAX_REASON_BYTES).contains(&reason.len()) {
+            return Err(RequestError::InvalidReason {
+                max_bytes: MAX_REASON_BYTES,
+            });
+        }
+        Ok(())
+    }
+}
+
+impl AdjustmentEdit {
+    fn matches(&self, adjustment: &Adjustment) -> bool {
+        adjustment.exercise.as_ref() == Some(&self.exercise)
+            && adjustment.change == Change::Add(self.points)
+            && adjustment.reason == self.reason.trim()
+    }
+}
+
+/// Returns `text`, the contents of `adjustments.toml`, followed by a table for `edit`.
+///
+/// The table names the `attempt` that the instructor saw, because the file may be copied to a class
+/// that has a later upload. There, a new table without `attempt` would count for that upload too.
+fn append_table(text: &str, student: &Student, edit: &AdjustmentEdit, attempt: usize) -> String {
+    let quote = |text: &str| Value::from(text).to_string();
+
+    let mut lines = vec!["[[adjustment]]".to_owned()];
+    lines.push(match team_of(student).as_str() {
+        "" => format!("student = {}", quote(student.id.as_str())),
+        team => format!("team = {}", quote(team)),
+    });
+    lines.push(format!("exercise = {}", quote(edit.exercise.as_str())));
+    lines.push(format!("attempt = {attempt}"));
+    lines.push(format!("points = {}", edit.points.number()));
+    lines.push(format!("reason = {}", quote(edit.reason.trim())));
+
+    let separator = match text {
+        "" => "",
+        _ if text.ends_with('\n') => "\n",
+        _ => "\n\n",
+    };
+    format!("{text}{separator}{}\n", lines.join("\n"))
+}

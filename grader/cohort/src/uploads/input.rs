@@ -1,0 +1,238 @@
+//! Finds the uploads in a folder or an LMS download, and reads them one at a time.
+
+use std::collections::BTreeMap;
+use std::io;
+use std::path::{Path, PathBuf};
+
+use jiff::tz::TimeZone;
+
+use super::found::Part;
+use super::roster::RosterError;
+use crate::{Author, CohortError, Found, PANICKED, Platform, Roster, Student};
+use moulinette_model::exercise::Exercise;
+use moulinette_model::ids::ExerciseId;
+use moulinette_submission::archive::ArchiveError;
+use moulinette_submission::load::{self, LoadError, LoadLimits, Submission};
+
+mod attempts;
+mod classroom50;
+mod discovery;
+mod entry_names;
+mod fingerprint;
+mod gradescope;
+#[cfg(test)]
+mod tests;
+mod tree;
+
+#[cfg(test)]
+pub(crate) use entry_names::parse as parse_name;
+use tree::Tree;
+
+/// The reason why a download cannot be read as a whole.
+#[derive(Debug, thiserror::Error)]
+pub enum DownloadError {
+    #[error(transparent)]
+    Unreadable(io::Error),
+    #[error("cannot read a class from `{path}`: {source}")]
+    Layout {
+        path: PathBuf,
+        source: Box<discovery::LayoutError>,
+    },
+    #[error("invalid {file}: {0}", file = classroom50::SCORES)]
+    InvalidScores(RosterError),
+}
+
+/// An opened download, with the descriptions of its uploads. The uploads' files are read later, one
+/// upload at a time.
+pub struct Input {
+    pub(crate) platform: Platform,
+    /// The uploads, sorted by name.
+    pub(crate) uploads: Vec<Found>,
+    /// The names of the files and folders that belong to no upload.
+    pub(crate) ignored: Vec<String>,
+    /// The text of Classroom 50's `scores.csv`, which lists the whole class.
+    scores: Option<String>,
+    /// The times of an upload's files by name, if the platform gives them apart from the files.
+    file_times: Option<BTreeMap<String, u64>>,
+    tree: Tree,
+}
+
+impl Author {
+    /// Returns a student with the name, address and number of this author. The student has no ID
+    /// yet.
+    pub(crate) fn to_student(&self, platform: Platform) -> Student {
+        // Gradescope's number is the university's, which other lists may have too.
+        let is_student_number = platform == Platform::Gradescope && !self.lms_id.is_empty();
+        let mut identifiers = Vec::new();
+        if is_student_number {
+            identifiers.push(self.lms_id.clone());
+        }
+
+        Student {
+            name: self.name.clone(),
+            email: self.email.clone(),
+            lms_id: self.lms_id.clone(),
+            lms_platform: platform,
+            identifiers,
+            ..Student::default()
+        }
+    }
+}
+
+/// One attempt, with its files or the reason why they cannot be read.
+pub(crate) type Loaded = (Found, Result<Submission, UploadError>);
+
+/// The reason why the files of one upload cannot be read.
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum UploadError {
+    #[error("the download has no files for this upload; look at it in the LMS")]
+    NoFiles,
+    #[error("this part of the download is damaged ({0}); download it again")]
+    Damaged(String),
+    #[error("cannot extract the upload: {0}")]
+    Extract(ArchiveError),
+    #[error("cannot read the upload: {0}")]
+    Io(io::Error),
+    #[error(transparent)]
+    Load(LoadError),
+    #[error("{PANICKED}")]
+    Panicked,
+}
+
+impl From<ArchiveError> for UploadError {
+    fn from(error: ArchiveError) -> Self {
+        match error {
+            ArchiveError::Host(source) => Self::Io(source),
+            ArchiveError::Damaged(reason) => Self::Damaged(reason),
+            _ => Self::Extract(error),
+        }
+    }
+}
+
+impl From<LoadError> for UploadError {
+    fn from(error: LoadError) -> Self {
+        match error {
+            LoadError::Extract(source) | LoadError::Unreadable { source, .. } => Self::Io(source),
+            LoadError::Read { .. } => Self::Load(error),
+        }
+    }
+}
+
+impl Input {
+    /// Returns an input whose only upload is `found`, and has the files in `folder`. `file_times`
+    /// says in which order the files were handed in.
+    pub(crate) fn of_one_upload(
+        folder: &Path,
+        mut found: Found,
+        file_times: BTreeMap<String, u64>,
+    ) -> Self {
+        found.parts = vec![Part::default()];
+        Self {
+            platform: found.platform,
+            uploads: vec![found],
+            ignored: Vec::new(),
+            scores: None,
+            file_times: Some(file_times),
+            tree: Tree::of_folder(folder),
+        }
+    }
+
+    /// Returns the platform that the download is from.
+    pub fn platform(&self) -> Platform {
+        self.platform
+    }
+
+    /// Returns the roster that comes with the download, which also lists students without an
+    /// upload. Only Classroom 50 has such a roster.
+    pub fn roster(&self) -> Result<Option<Roster>, CohortError> {
+        let Some(scores) = &self.scores else {
+            return Ok(None);
+        };
+        let mut roster = Roster::parse(scores.as_bytes(), &TimeZone::UTC)
+            .map_err(DownloadError::InvalidScores)?;
+        roster.is_from_download = true;
+        Ok(Some(roster))
+    }
+
+    /// Loads the attempts in one upload, oldest first. There is at least one attempt.
+    ///
+    /// `found` describes the upload. `exercises` are the exercises to read. `known` lists all
+    /// exercises of the course, including those that are not read.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the disk is full, or on any fault of the host with an upload from `sync`. Any other
+    /// error is returned with the attempt that it concerns.
+    pub(crate) fn load(
+        &self,
+        found: &Found,
+        exercises: &BTreeMap<ExerciseId, Exercise>,
+        known: &[ExerciseId],
+    ) -> io::Result<Vec<Loaded>> {
+        let mut loaded = Vec::new();
+
+        // A snapshot is the set of files that a Canvas upload had at one time. Each snapshot may
+        // hold several copies of the work, each of which becomes an attempt.
+        for mut snapshot in attempts::snapshots(found) {
+            match self.read_versions(&mut snapshot, exercises, known) {
+                Ok(versions) => loaded.extend(attempts::from_versions(&snapshot, versions)),
+                // A full disk stops the run, so that it does not hide the marks of uploads graded
+                // earlier.
+                Err(UploadError::Io(error)) if is_disk_full(&error) => return Err(error),
+                // `sync` fetches an upload again only if nothing was stored for it.
+                Err(UploadError::Io(error)) if found.stamp.is_some() => return Err(error),
+                Err(error) => loaded.push((snapshot, Err(error))),
+            }
+        }
+        let ids: Vec<ExerciseId> = exercises.keys().cloned().collect();
+        attempts::number(&mut loaded, &ids);
+        Ok(loaded)
+    }
+
+    /// Extracts the files of the upload `found`, and reads each copy of the work that they hold,
+    /// such as `hw.zip` and `hw-fixed.zip`. Also stores a digest of all the upload's code in
+    /// `found.fingerprint`.
+    fn read_versions(
+        &self,
+        found: &mut Found,
+        exercises: &BTreeMap<ExerciseId, Exercise>,
+        known: &[ExerciseId],
+    ) -> Result<load::Versions, UploadError> {
+        if found.parts.is_empty() {
+            return Err(UploadError::NoFiles);
+        }
+        let (path, _scratch) = self.tree.stage(&found.parts)?;
+        found.fingerprint = fingerprint::compute(&path);
+
+        let file_order = self.file_order(found);
+        let versions =
+            load::read_versions(&path, exercises, known, &LoadLimits::default(), &file_order)?;
+        Ok(versions)
+    }
+
+    /// Returns the order in which the files of an upload were handed in: for each file name, a
+    /// number that is larger for later files. Files whose order is unknown are left out.
+    fn file_order(&self, found: &Found) -> BTreeMap<String, u64> {
+        if let Some(times) = &self.file_times {
+            return times.clone();
+        }
+        if found.platform == Platform::Moodle {
+            return self.tree.upload_times(&found.parts);
+        }
+
+        let mut file_ids = BTreeMap::new();
+        for part in &found.parts {
+            if let Some(file_id) = part.file_id {
+                file_ids.insert(part.file.clone(), file_id);
+            }
+        }
+        file_ids
+    }
+}
+
+fn is_disk_full(error: &io::Error) -> bool {
+    matches!(
+        error.kind(),
+        io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded
+    )
+}

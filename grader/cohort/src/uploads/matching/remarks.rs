@@ -1,0 +1,137 @@
+//! Tells the instructor about doubtful uploads, and about uploads that Moodle contradicts.
+
+use super::decision::Doubt;
+use super::ownership::UploadSet;
+use super::{Authorship, NO_UPLOAD};
+use crate::uploads::roster::Line;
+use crate::uploads::worksheet_wording::Stage;
+use crate::{Attention, Concern, Platform, Student, Upload};
+
+/// The most students that one message names.
+const MAX_NAMED: usize = 5;
+
+/// Returns the remark on an `upload` that could not be assigned to any student of the roster, and
+/// gives the same remark to the students whose work it may be. `authorship` has the upload's
+/// author, with the indices of the roster's `lines` that the author may fit. `students` has an
+/// element for each line.
+///
+/// If only one student or team fits, but not exactly, the upload is also recorded as the
+/// suggested value of their `upload` cell.
+pub(super) fn suggest_owners(
+    upload: &Upload,
+    authorship: &Authorship<'_>,
+    lines: &[Line],
+    students: &mut [Student],
+) -> Attention {
+    let name = &upload.name;
+    let decision = &authorship.decision;
+
+    // Take the lines that the author fits, except those whose `upload` cell says `none`.
+    let mut possible_owners = decision.lines.clone();
+    possible_owners.retain(|&index| lines[index].upload != NO_UPLOAD);
+    if possible_owners.is_empty() {
+        let text = format!(
+            "`{name}` fits nobody on the roster; to assign it, name it in the roster's `upload` column"
+        );
+        return Attention::new(Concern::Unmatched, text);
+    }
+
+    let ids = list_ids(&possible_owners, students);
+    let reason = match decision.outcome {
+        // The match was certain, so only the `upload` column can have prevented it.
+        Ok(_) => "the roster names other uploads".to_owned(),
+        Err(doubt) => doubt.to_string(),
+    };
+    let text = format!(
+        "`{name}` may be the work of {ids}, but {reason}; to confirm, name it in the roster's `upload` column"
+    );
+    let remark = Attention::new(Concern::Unmatched, text);
+
+    // `Inexact` is the doubt for exactly one student or team that fits approximately.
+    let has_single_owner = decision.outcome == Err(Doubt::Inexact);
+    for index in possible_owners {
+        students[index].attention.push(remark.clone());
+        if has_single_owner && lines[index].upload.is_empty() {
+            students[index].suggestion.insert(name.clone());
+        }
+    }
+    remark
+}
+
+/// Lists the IDs of the students at `indices`, as in `ada, bob, cy, di, eve, 2 more`.
+fn list_ids(indices: &[usize], students: &[Student]) -> String {
+    let mut ids = Vec::new();
+    for &index in indices.iter().take(MAX_NAMED) {
+        ids.push(students[index].id.to_string());
+    }
+    if indices.len() > MAX_NAMED {
+        ids.push(format!("{} more", indices.len() - MAX_NAMED));
+    }
+    ids.join(", ")
+}
+
+/// Completes the value that is suggested to the instructor for the student's `upload` cell in the
+/// roster. That cell must name all of a student's uploads, so this adds `own`, the uploads that are
+/// certainly the student's. Does nothing if there is no suggestion.
+pub(super) fn complete_suggestion(student: &mut Student, own: &UploadSet, uploads: &[Upload]) {
+    if student.suggestion.is_empty() {
+        return;
+    }
+    for &index in own {
+        student.suggestion.insert(uploads[index].name.clone());
+    }
+}
+
+/// Compares the student's status in Moodle's worksheet with their uploads. `line` is the student's
+/// line in the roster, and `uploads` are all uploads of the class. Returns a remark if the status
+/// and the uploads disagree, or if the upload is unsubmitted or was reopened.
+pub(super) fn check_moodle_status(
+    line: &Line,
+    student: &Student,
+    uploads: &[Upload],
+) -> Option<Attention> {
+    // The stage is Moodle's status of the student's latest attempt. Only a worksheet gives a stage.
+    let stage = line.moodle.as_ref()?.stage;
+
+    let is_from_moodle = match student.attempts.last() {
+        Some(latest) => uploads[latest.upload].found.platform == Platform::Moodle,
+        None => false,
+    };
+
+    // A student does not count as absent if an unmatched upload may be theirs, or if the instructor
+    // has filled in their `upload` cell.
+    let has_doubtful_upload = student.has_concern(Concern::Unmatched);
+    let is_absent = student.attempts.is_empty() && !has_doubtful_upload && line.upload.is_empty();
+
+    let remark = match stage {
+        Stage::Unsubmitted if is_from_moodle || student.attempts.is_empty() => Attention::new(
+            Concern::Unsubmitted,
+            "uploaded to Moodle, but not submitted; the mark is exported only with `--export-anyway unsubmitted`",
+        ),
+        Stage::Reopened => Attention::new(
+            Concern::Attempts,
+            "reopened in Moodle, whose download lacks earlier attempts; grade again after the new one is submitted",
+        ),
+        Stage::Submitted if is_absent => Attention::new(
+            Concern::Conflict,
+            "submitted according to Moodle, but no upload matches; download the submissions again",
+        ),
+        Stage::Missing if is_from_moodle => Attention::new(
+            Concern::Conflict,
+            "there is an upload, but no submission according to Moodle; download the worksheet again",
+        ),
+        _ => return None,
+    };
+    Some(remark)
+}
+
+/// Adds the notes on the student's uploads to the student's attention. Then sorts the attention and
+/// removes duplicates.
+pub(super) fn add_notes_of_uploads(student: &mut Student, uploads: &[Upload]) {
+    for attempt in &student.attempts {
+        let notes = &uploads[attempt.upload].found.notes;
+        student.attention.extend_from_slice(notes);
+    }
+    student.attention.sort();
+    student.attention.dedup();
+}

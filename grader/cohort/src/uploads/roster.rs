@@ -1,0 +1,228 @@
+//! Parses a roster: a CSV file with our own columns, a Moodle worksheet, a Canvas gradebook or a
+//! Classroom 50 list.
+
+use jiff::Timestamp;
+use jiff::tz::TimeZone;
+use serde::{Deserialize, Serialize};
+
+use super::worksheet_wording::{GROUP, Stage, Status};
+use crate::Student;
+use crate::disk::sheet::{Sheet, SheetError};
+use moulinette_model::dates;
+use moulinette_model::rules::CourseRules;
+
+mod columns;
+mod deadlines;
+mod parsing;
+pub(crate) mod suggestions;
+#[cfg(test)]
+mod tests;
+
+pub(crate) use columns::canvas_assignment;
+use columns::{Column, Columns};
+use deadlines::TOLERANCE;
+use parsing::LineError;
+pub(crate) use parsing::{parse_each_line, parse_lines};
+
+/// The reason why a file is no roster, with its remedy.
+#[derive(Debug, thiserror::Error)]
+pub enum RosterError {
+    #[error(transparent)]
+    Sheet(#[from] SheetError),
+    #[error("it lists nobody; write a line of headings, then one line per student")]
+    NoStudents,
+    #[error("two columns are headed `{heading}`; remove one")]
+    RepeatedColumn { heading: String },
+    #[error("line {number}: {problem}")]
+    Line { number: u64, problem: LineError },
+}
+
+/// The enrolled students.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Roster {
+    /// The students, in the order of the file.
+    pub(crate) lines: Vec<Line>,
+    /// Problems that concern the whole roster, such as unknown columns.
+    pub(crate) warnings: Vec<String>,
+    /// The name of the zone in which the roster's times were read, if `--time-zone` gave one.
+    pub(crate) time_zone: Option<String>,
+    /// The name of the course's zone when the roster was read, if a time in the roster depends on
+    /// that zone.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) course_zone: Option<String>,
+    /// The latest due date in a Moodle worksheet that equalled a due date of the course. Such a
+    /// date is not kept as a student's personal due date. It is stored here to detect that the
+    /// course's due date has since been moved earlier.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) course_due: Option<Timestamp>,
+    /// Whether the teams are the groups of a Moodle worksheet, and not from the instructor's `team`
+    /// column.
+    #[serde(default)]
+    pub(crate) has_moodle_groups: bool,
+    /// Whether the roster came with a download. The roster of the next download then replaces it.
+    #[serde(default)]
+    pub is_from_download: bool,
+    /// Whether the roster comes from Moodle's web services.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) is_synced: bool,
+}
+
+/// One student of a roster.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub(crate) struct Line {
+    /// The student's identity, and the times that the instructor gave in the roster.
+    pub(crate) student: Student,
+    /// The names of the student's uploads, separated by `|`, or empty to match them automatically.
+    pub(crate) upload: String,
+    /// The status and the times of the student's submission, if a Moodle worksheet gave them.
+    pub(crate) moodle: Option<Status>,
+    /// Moodle's ID of the user, in a synced class.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) moodle_user: Option<u64>,
+    /// The change of group that puts the student's work in doubt, in a synced class.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) group_change: Option<GroupChange>,
+    /// The student as the instructor wrote them, if a worksheet has since filled in parts of
+    /// `student`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) written: Option<Box<Student>>,
+}
+
+/// A student's move out of a group, after that group or the new group had uploaded work.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct GroupChange {
+    /// The group that the student left, as in [`Line::upload`].
+    pub(crate) from: String,
+    /// The number of the class's uploads when the student's last move was seen.
+    pub(crate) upload_count: usize,
+}
+
+impl Roster {
+    /// Returns the zone in which the roster's times were read, if `--time-zone` gave one.
+    pub fn time_zone(&self) -> Option<TimeZone> {
+        dates::find_zone(self.time_zone.as_deref()?)
+    }
+
+    /// Returns the name of the zone in which the roster's times were read. Returns `None` if no
+    /// zone was given and all times have an offset.
+    pub(crate) fn zone_name(&self) -> Option<&str> {
+        self.time_zone.as_deref().or(self.course_zone.as_deref())
+    }
+
+    /// Returns `"time zone"` or `"due date"` if that setting of the course has changed since the
+    /// roster was read, so that the roster would now be read differently. `due` is a student's
+    /// current due date.
+    pub(crate) fn outdated_by(&self, rules: &CourseRules, due: Timestamp) -> Option<&'static str> {
+        // Times without an offset were read in the zone that the course had then.
+        if self.time_zone.is_none()
+            && let Some(zone_when_read) = &self.course_zone
+            && zone_when_read != name_zone(&rules.time_zone)
+        {
+            return Some("time zone");
+        }
+
+        // Moodle's due date was dropped because the course had the same date. If the course's date
+        // is now earlier, Moodle's date would count as an extension.
+        if let Some(dropped_due) = self.course_due
+            && dropped_due.duration_since(due) > TOLERANCE
+        {
+            return Some("due date");
+        }
+        None
+    }
+
+    /// Returns whether a Moodle worksheet has served as this roster, or has completed it.
+    pub(crate) fn has_worksheet(&self) -> bool {
+        !self.is_synced && self.lines.iter().any(|line| line.moodle.is_some())
+    }
+
+    /// Returns Moodle's status of the student's latest attempt, if a worksheet gave that status.
+    pub(crate) fn moodle_stage(&self, student: &Student) -> Option<Stage> {
+        let line = self
+            .lines
+            .iter()
+            .find(|line| line.student.id == student.id)?;
+        Some(line.moodle.as_ref()?.stage)
+    }
+
+    /// Parses the contents of a CSV file as a roster. Times without a UTC offset are in `zone`.
+    /// Fails if a line is invalid, or if the file lists nobody.
+    pub(crate) fn parse(bytes: &[u8], zone: &TimeZone) -> Result<Self, RosterError> {
+        let sheet = Sheet::parse(bytes)?;
+        let lines: Vec<Line> = parse_lines(&sheet, zone)?
+            .into_iter()
+            .map(|(_, line)| line)
+            .collect();
+        if lines.is_empty() {
+            return Err(RosterError::NoStudents);
+        }
+
+        // Warn of columns and statuses that are not understood, since they may matter for marks.
+        let columns = Columns::of(&sheet)?;
+        let mut warnings = Vec::new();
+        if let Some(warning) = columns.warn_of_unknown(&sheet) {
+            warnings.push(warning);
+        }
+        if let Some(text) = first_unknown_status(&sheet, &columns, zone) {
+            warnings.push(format!(
+                "the status `{text}` is unknown, so unsubmitted uploads and extensions may go unnoticed; check them in Moodle"
+            ));
+        }
+
+        // The caller records the time zones, and whether the roster came with a download. The teams
+        // are Moodle's groups unless the instructor has added a column `team`.
+        Ok(Self {
+            lines,
+            warnings,
+            time_zone: None,
+            course_zone: None,
+            course_due: None,
+            has_moodle_groups: sheet.column(&["team"]).is_none() && sheet.column(GROUP).is_some(),
+            is_from_download: false,
+            is_synced: false,
+        })
+    }
+}
+
+/// Returns the IANA name of `zone`, or `UTC` if the zone has no name.
+pub(crate) fn name_zone(zone: &TimeZone) -> &str {
+    zone.iana_name().unwrap_or("UTC")
+}
+
+/// Returns the first `Status` cell of a Moodle worksheet whose wording names no known stage.
+fn first_unknown_status<'a>(
+    sheet: &'a Sheet,
+    columns: &Columns,
+    zone: &TimeZone,
+) -> Option<&'a str> {
+    for cells in &sheet.lines {
+        let text = columns.cell(cells, Column::MoodleStatus);
+        if !text.is_empty()
+            && let Ok(status) = Status::parse(text, zone)
+            && status.stage == Stage::Unknown
+        {
+            return Some(text);
+        }
+    }
+    None
+}
+
+impl Line {
+    /// Returns the student, with Moodle's times where the instructor gave none.
+    pub(crate) fn to_student(&self) -> Student {
+        let mut student = self.student.clone();
+        if let Some(status) = &self.moodle {
+            student.submitted_at = student.submitted_at.or(status.submitted_at);
+            student.due = student.due.or(status.due.max(status.extension));
+        }
+        student
+    }
+
+    /// Returns whether a Moodle worksheet shows the student's work as late.
+    pub(crate) fn is_late_in_moodle(&self) -> bool {
+        self.moodle
+            .as_ref()
+            .is_some_and(|status| status.late.is_some())
+    }
+}

@@ -1,0 +1,250 @@
+//! Gives each heading of a roster its meaning.
+
+use super::RosterError;
+use crate::Platform;
+use crate::disk::sheet::{Sheet, is_one_of, normalize};
+use crate::uploads::worksheet_wording;
+
+/// The meaning of a column.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Column {
+    Id,
+    Name,
+    Email,
+    LmsId,
+    Team,
+    Section,
+    Upload,
+    SubmittedAt,
+    ExtensionDays,
+    Due,
+    /// A login or a student number in an LMS's sheet.
+    OtherId,
+    /// A GitHub username in a list of Classroom 50.
+    Username,
+    FirstName,
+    LastName,
+    /// The person's role in a list of Classroom 50: `student`, or a kind of staff.
+    Role,
+    MoodleStatus,
+    MoodleSubmittedAt,
+    MoodleDue,
+    /// An LMS's column that has no bearing on marks.
+    Unused,
+    Unknown,
+}
+
+/// The headings that moulinette itself defines.
+const OWN: [(&str, Column); 10] = [
+    ("id", Column::Id),
+    ("name", Column::Name),
+    ("email", Column::Email),
+    ("lms_id", Column::LmsId),
+    ("team", Column::Team),
+    ("section", Column::Section),
+    ("upload", Column::Upload),
+    ("submitted_at", Column::SubmittedAt),
+    ("extension_days", Column::ExtensionDays),
+    ("due", Column::Due),
+];
+
+const MOODLE: [(&[&str], Column); 15] = [
+    (worksheet_wording::IDENTIFIER, Column::LmsId),
+    (worksheet_wording::NAME, Column::Name),
+    (worksheet_wording::EMAIL, Column::Email),
+    (worksheet_wording::LOGIN, Column::OtherId),
+    (worksheet_wording::ID_NUMBER, Column::OtherId),
+    (worksheet_wording::GROUP, Column::Team),
+    (worksheet_wording::STATUS, Column::MoodleStatus),
+    (worksheet_wording::SUBMITTED_AT, Column::MoodleSubmittedAt),
+    (worksheet_wording::DUE, Column::MoodleDue),
+    (worksheet_wording::GRADE, Column::Unused),
+    (worksheet_wording::MAXIMUM, Column::Unused),
+    (worksheet_wording::WORKFLOW, Column::Unused),
+    (worksheet_wording::EDITABLE, Column::Unused),
+    (worksheet_wording::GRADED_AT, Column::Unused),
+    (worksheet_wording::OTHERS, Column::Unused),
+];
+
+/// The endings of the headings of Canvas's totals.
+const CANVAS_TOTALS: [&str; 9] = [
+    "current score",
+    "current points",
+    "current grade",
+    "final score",
+    "final points",
+    "final grade",
+    "override score",
+    "override grade",
+    "override status",
+];
+
+/// The meanings of all columns of a roster.
+pub(super) struct Columns {
+    /// The LMS that wrote the roster's file, or [`Platform::Folders`] if no LMS did.
+    pub(super) platform: Platform,
+    meanings: Vec<Column>,
+}
+
+impl Columns {
+    /// Determines the meaning of each column from its heading. If the sheet comes from an LMS, that
+    /// platform's headings take precedence over moulinette's own, which are listed in `OWN`.
+    ///
+    /// Fails if one of moulinette's own headings is repeated, since either column could be meant.
+    pub(super) fn of(sheet: &Sheet) -> Result<Self, RosterError> {
+        let headings: Vec<String> = sheet
+            .header
+            .iter()
+            .map(|heading| normalize(heading))
+            .collect();
+        let platform = detect_platform(sheet, &headings);
+
+        let mut meanings = Vec::new();
+        let mut own_columns = Vec::new();
+        for (index, heading) in headings.iter().enumerate() {
+            if let Some(column) = lms_meaning(platform, index, heading) {
+                meanings.push(column);
+                continue;
+            }
+
+            let snake_case = heading.replace([' ', '-'], "_");
+            let Some(&(_, column)) = OWN.iter().find(|(name, _)| *name == snake_case) else {
+                meanings.push(Column::Unknown);
+                continue;
+            };
+            if own_columns.contains(&column) {
+                return Err(RosterError::RepeatedColumn {
+                    heading: snake_case,
+                });
+            }
+            own_columns.push(column);
+            meanings.push(column);
+        }
+        Ok(Self { platform, meanings })
+    }
+
+    /// Returns the last column with this meaning.
+    pub(super) fn position(&self, column: Column) -> Option<usize> {
+        self.meanings.iter().rposition(|meaning| *meaning == column)
+    }
+
+    /// Returns the cells of `line` that are not blank, from all columns with this meaning.
+    pub(crate) fn cells<'a>(&self, line: &'a [String], column: Column) -> Vec<&'a str> {
+        let mut values = Vec::new();
+        for (meaning, cell) in self.meanings.iter().zip(line) {
+            if *meaning == column && !is_blank(cell) {
+                values.push(cell.trim());
+            }
+        }
+        values
+    }
+
+    /// Returns the last cell of `line` that has this meaning and is not blank, or an empty text. A
+    /// column that the instructor appended thus overrides the column of the LMS.
+    pub(super) fn cell<'a>(&self, line: &'a [String], column: Column) -> &'a str {
+        self.cells(line, column).pop().unwrap_or_default()
+    }
+
+    /// Returns a warning that names the roster's unknown columns, if there are any. A column
+    /// without a heading is named only if it has text. `sheet` is the roster's CSV table.
+    pub(crate) fn warn_of_unknown(&self, sheet: &Sheet) -> Option<String> {
+        let mut unknown = Vec::new();
+        for (index, meaning) in self.meanings.iter().enumerate() {
+            if *meaning != Column::Unknown {
+                continue;
+            }
+            let heading = sheet.header[index].trim();
+            if !heading.is_empty() {
+                unknown.push(format!("`{heading}`"));
+            } else if sheet
+                .lines
+                .iter()
+                .any(|line| !line[index].trim().is_empty())
+            {
+                unknown.push(format!("column {} (no heading)", index + 1));
+            }
+        }
+        if unknown.is_empty() {
+            return None;
+        }
+
+        Some(format!(
+            "ignoring unknown roster columns: {}; the known ones are {}",
+            unknown.join(", "),
+            OWN.map(|(name, _)| name).join(", ")
+        ))
+    }
+}
+
+/// Returns whether a cell has no value. Moodle writes a dash for "never".
+pub(super) fn is_blank(cell: &str) -> bool {
+    matches!(cell.trim(), "" | "-")
+}
+
+/// Recognises the LMS that wrote `sheet`, whose normalized `headings` are given.
+fn detect_platform(sheet: &Sheet, headings: &[String]) -> Platform {
+    let starts_with =
+        |first: &str, second: &str| headings.len() >= 2 && headings[..2] == [first, second];
+    let has_column = |titles: &[&str]| sheet.column(titles).is_some();
+
+    if starts_with("student", "id") {
+        Platform::Canvas
+    } else if has_column(worksheet_wording::IDENTIFIER) {
+        Platform::Moodle
+    } else if starts_with("username", "first_name")
+        || (has_column(&["username"]) && has_column(&["github_id"]))
+    {
+        Platform::Classroom50
+    } else {
+        Platform::Folders
+    }
+}
+
+/// Returns the meaning of the column at `index`, if `platform` writes such a column itself.
+fn lms_meaning(platform: Platform, index: usize, heading: &str) -> Option<Column> {
+    match platform {
+        Platform::Canvas => canvas_meaning(index, heading),
+        Platform::Moodle => moodle_meaning(heading),
+        Platform::Classroom50 => classroom50_meaning(heading),
+        Platform::Folders | Platform::Gradescope => None,
+    }
+}
+
+fn moodle_meaning(heading: &str) -> Option<Column> {
+    let (_, column) = MOODLE
+        .iter()
+        .find(|(titles, _)| is_one_of(heading, titles))?;
+    Some(*column)
+}
+
+/// Returns the meaning of a heading in Classroom 50's `roster.csv` or `scores.csv`.
+fn classroom50_meaning(heading: &str) -> Option<Column> {
+    match heading {
+        "username" => Some(Column::Username),
+        "first_name" => Some(Column::FirstName),
+        "last_name" => Some(Column::LastName),
+        "role" => Some(Column::Role),
+        "github_id" | "score" | "max_score" | "datetime" | "submission_tag" | "submitted_by"
+        | "review_url" | "late" | "override" => Some(Column::Unused),
+        _ => None,
+    }
+}
+
+fn canvas_meaning(index: usize, heading: &str) -> Option<Column> {
+    let is_total = CANVAS_TOTALS.iter().any(|ending| heading.ends_with(ending));
+    match (index, heading) {
+        (0, _) => Some(Column::Name),
+        (1, _) => Some(Column::LmsId),
+        (_, "sis user id" | "sis login id") => Some(Column::OtherId),
+        (_, "integration id" | "root account") => Some(Column::Unused),
+        (_, "section") => Some(Column::Section),
+        _ if is_total || canvas_assignment(heading).is_some() => Some(Column::Unused),
+        _ => None,
+    }
+}
+
+/// Splits the heading of a Canvas assignment, `Title (123)`, into its title and its ID.
+pub(crate) fn canvas_assignment(heading: &str) -> Option<(&str, &str)> {
+    let (title, id) = heading.strip_suffix(')')?.rsplit_once(" (")?;
+    id.parse::<u64>().is_ok().then_some((title, id))
+}

@@ -1,0 +1,245 @@
+//! Turns the lines of a roster's CSV table into students.
+
+use std::collections::BTreeSet;
+
+use jiff::Timestamp;
+use jiff::tz::TimeZone;
+
+use super::columns::{Column, Columns, is_blank};
+use super::{Line, RosterError};
+use crate::disk::sheet::Sheet;
+use crate::disk::time;
+use crate::uploads::worksheet_wording::{Stage, Status, UnreadableStatus};
+use crate::{Platform, Student, StudentId};
+
+/// The values of Classroom 50's `role` column for people who are not graded.
+const STAFF_ROLES: [&str; 3] = ["teacher", "hta", "ta"];
+
+/// A mistake in one line of a roster, with its remedy.
+#[derive(Debug, thiserror::Error)]
+pub enum LineError {
+    #[error("no identity; fill in a column headed `id`, `lms_id`, `email` or `name`")]
+    NoIdentity,
+    #[error(
+        "`{0}` is listed twice; give each student an `id` that differs in more than case and punctuation"
+    )]
+    RepeatedId(StudentId),
+    #[error("invalid {title} `{text}`; write it like `2027-01-31 23:59`")]
+    Time { title: &'static str, text: String },
+    #[error("invalid extension_days `{text}`; write it like `3`")]
+    ExtensionDays { text: String },
+    #[error(transparent)]
+    Status(#[from] UnreadableStatus),
+}
+
+/// Returns the students in `sheet`, the CSV table of a roster, each with the index of their line in
+/// the table. Times without a UTC offset are in `zone`.
+///
+/// Fails if a line is invalid, or if two students have the same ID apart from case.
+pub(crate) fn parse_lines(
+    sheet: &Sheet,
+    zone: &TimeZone,
+) -> Result<Vec<(usize, Line)>, RosterError> {
+    let platform = Columns::of(sheet)?.platform;
+    let mut lines = Vec::new();
+    let mut used_ids = BTreeSet::new();
+
+    for (index, line) in parse_each_line(sheet, zone)? {
+        let line = line?;
+        let is_new_id = used_ids.insert(line.student.id.as_str().to_lowercase());
+        if is_new_id {
+            lines.push((index, line));
+            continue;
+        }
+
+        // Classroom 50's scores.csv repeats a student for each submission.
+        let is_expected_repeat =
+            platform == Platform::Classroom50 && lines.iter().any(|(_, earlier)| *earlier == line);
+        if !is_expected_repeat {
+            return Err(RosterError::Line {
+                number: sheet.line_numbers[index],
+                problem: LineError::RepeatedId(line.student.id),
+            });
+        }
+    }
+    Ok(lines)
+}
+
+/// The index of a line in a roster's CSV table, with the student on that line or the line's
+/// mistake.
+type Parsed = (usize, Result<Line, RosterError>);
+
+/// Like [`parse_lines`], but an invalid line gives an error for that line only, and several lines
+/// may have the same ID.
+pub(crate) fn parse_each_line(sheet: &Sheet, zone: &TimeZone) -> Result<Vec<Parsed>, RosterError> {
+    let columns = Columns::of(sheet)?;
+    let mut lines = Vec::new();
+
+    for (index, values) in sheet.lines.iter().enumerate() {
+        let cells = Cells {
+            columns: &columns,
+            values,
+            zone,
+        };
+        if !cells.describe_a_student() {
+            continue;
+        }
+
+        let line = cells.parse().map_err(|problem| RosterError::Line {
+            number: sheet.line_numbers[index],
+            problem,
+        });
+        lines.push((index, line));
+    }
+    Ok(lines)
+}
+
+/// The cells of one line of a roster, with the meanings of the columns and the time zone.
+struct Cells<'a> {
+    columns: &'a Columns,
+    values: &'a [String],
+    /// The zone of times without an offset.
+    zone: &'a TimeZone,
+}
+
+impl Cells<'_> {
+    /// Returns whether the line describes a student. Blank lines, extra headings and members of
+    /// staff do not.
+    fn describe_a_student(&self) -> bool {
+        // Canvas has extra heading lines, such as "Points Possible". They have no user ID.
+        let is_heading =
+            self.columns.platform == Platform::Canvas && self.values[1].trim().is_empty();
+        let role = self.text(Column::Role).to_lowercase();
+        let is_staff = STAFF_ROLES.contains(&role.as_str());
+        let is_empty = self.values.iter().all(|cell| is_blank(cell));
+        !is_heading && !is_staff && !is_empty
+    }
+
+    fn parse(&self) -> Result<Line, LineError> {
+        let student = self.student()?;
+        let moodle = match self.columns.platform {
+            Platform::Moodle => Some(self.moodle_status()?),
+            _ => None,
+        };
+        Ok(Line {
+            moodle_user: None,
+            student,
+            upload: self.text(Column::Upload).to_owned(),
+            moodle,
+            group_change: None,
+            written: None,
+        })
+    }
+
+    /// Reads a student from this line of a roster: their identity, team and section, and the times
+    /// that the instructor gave.
+    fn student(&self) -> Result<Student, LineError> {
+        // `text` gives the cell in the column with this meaning, and `all` gives the cells of all
+        // such columns. `OtherId` is a login or a student number from an LMS.
+        let mut student = Student {
+            id: self.id()?,
+            name: self.full_name(),
+            email: self.text(Column::Email).to_owned(),
+            lms_id: self.lms_number().to_owned(),
+            lms_platform: self.columns.platform,
+            identifiers: [self.all(Column::Id), self.all(Column::OtherId)].concat(),
+            on_roster: true,
+            team: self.text(Column::Team).to_owned(),
+            section: self.text(Column::Section).to_owned(),
+            extension_days: self.extension_days()?,
+            submitted_at: self.time(Column::SubmittedAt, "submitted_at")?,
+            due: self.time(Column::Due, "due")?,
+            ..Student::default()
+        };
+
+        // Classroom 50 has no numbers, so the username serves as the LMS ID.
+        if self.columns.platform == Platform::Classroom50 {
+            if student.lms_id.is_empty() {
+                student.lms_id = self.text(Column::Username).to_owned();
+            } else {
+                // The instructor has added the numbers of another platform. `Folders` stands for an
+                // unknown one.
+                student.lms_platform = Platform::Folders;
+                student.identifiers.extend(self.all(Column::Username));
+            }
+        }
+        Ok(student)
+    }
+
+    /// Makes an ID from the first identifying cell that has a value.
+    fn id(&self) -> Result<StudentId, LineError> {
+        let by_preference = [
+            self.text(Column::Id),
+            self.text(Column::Username),
+            self.lms_number(),
+            self.text(Column::Email),
+            self.text(Column::Name),
+        ];
+        match by_preference.into_iter().find(|text| !text.is_empty()) {
+            Some(text) => Ok(StudentId::new(text)),
+            None => Err(LineError::NoIdentity),
+        }
+    }
+
+    /// Returns the LMS's number. Moodle writes `12` as `Participant 12`.
+    fn lms_number(&self) -> &str {
+        self.text(Column::LmsId)
+            .trim_start_matches("Participant")
+            .trim()
+    }
+
+    fn full_name(&self) -> String {
+        let name = self.text(Column::Name);
+        if !name.is_empty() {
+            return name.to_owned();
+        }
+        let first_name = self.text(Column::FirstName);
+        let last_name = self.text(Column::LastName);
+        format!("{first_name} {last_name}").trim().to_owned()
+    }
+
+    fn extension_days(&self) -> Result<u16, LineError> {
+        let text = self.text(Column::ExtensionDays);
+        if text.is_empty() {
+            return Ok(0);
+        }
+        text.parse().map_err(|_| LineError::ExtensionDays {
+            text: text.to_owned(),
+        })
+    }
+
+    fn moodle_status(&self) -> Result<Status, LineError> {
+        let mut status = Status::parse(self.text(Column::MoodleStatus), self.zone)?;
+        status.due = self.time(Column::MoodleDue, "due date")?;
+        // Reopening and removing a submission also set this time.
+        if !matches!(status.stage, Stage::Reopened | Stage::Missing) {
+            status.submitted_at = self.time(Column::MoodleSubmittedAt, "submission time")?;
+        }
+        Ok(status)
+    }
+
+    /// Parses the time in `column`, if there is one. An error calls the column `title`.
+    fn time(&self, column: Column, title: &'static str) -> Result<Option<Timestamp>, LineError> {
+        let text = self.text(column);
+        if text.is_empty() {
+            return Ok(None);
+        }
+        match time::parse(text, self.zone) {
+            Some(time) => Ok(Some(time)),
+            None => Err(LineError::Time {
+                title,
+                text: text.to_owned(),
+            }),
+        }
+    }
+
+    fn text(&self, column: Column) -> &str {
+        self.columns.cell(self.values, column)
+    }
+
+    /// Returns the values of all columns with this meaning.
+    fn all(&self, column: Column) -> Vec<String> {
+        let cells = self.columns.cells(self.values, column);
+        cells.into_iter().map(str::to_owned).collect()
+    }
+}

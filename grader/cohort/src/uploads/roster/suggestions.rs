@@ -1,0 +1,48 @@
+//! Fills in the suggested uploads in a copy of the roster.
+
+use std::collections::BTreeMap;
+
+use jiff::tz::TimeZone;
+
+use super::columns::{Column, Columns};
+use super::{RosterError, parse_lines};
+use crate::disk::sheet::Sheet;
+use crate::{Student, StudentId, safe_cell};
+
+/// Returns a copy of `roster`, the contents of a CSV file, with suggested uploads in its column
+/// `upload`. The column is added if need be.
+///
+/// The `suggestion` of each of `students` names the uploads that are probably theirs, but did not
+/// match with certainty. Returns `None` if no student of the roster has a suggestion.
+pub(crate) fn fill(roster: &[u8], students: &[Student]) -> Result<Option<Sheet>, RosterError> {
+    let mut sheet = Sheet::parse(roster)?;
+
+    // Only the IDs of the lines are used, so the time zone does not matter.
+    let lines = parse_lines(&sheet, &TimeZone::UTC)?;
+    let upload_column = match Columns::of(&sheet)?.position(Column::Upload) {
+        Some(column) => column,
+        None => sheet.add_column("upload"),
+    };
+
+    let students_by_id: BTreeMap<&StudentId, &Student> = students
+        .iter()
+        .map(|student| (&student.id, student))
+        .collect();
+
+    let mut is_changed = false;
+    for (index, line) in lines {
+        if let Some(student) = students_by_id.get(&line.student.id)
+            && !student.suggestion.is_empty()
+        {
+            // `safe_cell` keeps a spreadsheet from reading a name as a formula.
+            let names: Vec<String> = student
+                .suggestion
+                .iter()
+                .map(|name| safe_cell(name))
+                .collect();
+            sheet.lines[index][upload_column] = names.join(" | ");
+            is_changed = true;
+        }
+    }
+    Ok(is_changed.then_some(sheet))
+}

@@ -1,0 +1,135 @@
+//! Reads the files that list the students of a class: a roster, a Moodle worksheet, or both.
+
+use std::io;
+use std::path::{Path, PathBuf};
+
+use jiff::tz::TimeZone;
+
+use super::roster::{Roster, RosterError, name_zone};
+use crate::{CohortError, StudentId};
+use moulinette_model::dates;
+use moulinette_model::ids::ExerciseId;
+use moulinette_model::rules::CourseRules;
+
+mod worksheet;
+
+/// The reason why the roster or the worksheet of a run cannot be used.
+#[derive(Debug, thiserror::Error)]
+pub enum RosterFileError {
+    #[error(transparent)]
+    Unreadable(io::Error),
+    #[error("invalid roster `{path}`: {source}")]
+    Invalid { path: PathBuf, source: RosterError },
+    #[error(
+        "`{path}` has a time without a UTC offset for `{student}`, and the course has no time \
+         zone; set `time_zone` at the top of `rubrics/course.toml`, or give `--time-zone`, with a \
+         name such as `Europe/Paris`"
+    )]
+    TimeWithoutZone { path: PathBuf, student: StudentId },
+    #[error("`--time-zone` applies to the times in a file; give `--roster` too")]
+    ZoneWithoutFile,
+    #[error("unknown time zone `{name}`; give `--time-zone` an IANA name such as `Europe/Paris`")]
+    UnknownZone { name: String },
+}
+
+/// The options of one run that concern the roster.
+#[derive(Debug, Clone, Copy, Default)]
+pub struct RosterFiles<'a> {
+    /// The instructor's roster.
+    pub roster: Option<&'a Path>,
+    /// The Moodle worksheet that goes with the download. It completes the roster, or serves as the
+    /// roster.
+    pub worksheet: Option<&'a Path>,
+    /// The IANA name of the zone of times without an offset.
+    pub time_zone: Option<&'a str>,
+}
+
+impl RosterFiles<'_> {
+    /// Reads the instructor's roster and Moodle's worksheet, and combines them into one roster.
+    /// Returns `None` if neither file is given.
+    ///
+    /// `earlier` is the class's roster so far. The due dates of `exercises` in `rules` are compared
+    /// with the dates in a Moodle worksheet.
+    pub fn read(
+        self,
+        earlier: Option<&Roster>,
+        rules: &CourseRules,
+        exercises: &[ExerciseId],
+    ) -> Result<Option<Roster>, CohortError> {
+        // The class remembers `--time-zone`. Without that option, the course's zone applies.
+        let earlier_zone_name = earlier.and_then(|roster| roster.time_zone.as_deref());
+        let zone_name = self.time_zone.or(earlier_zone_name);
+        let zone = match zone_name {
+            Some(name) => find_zone(name)?,
+            None => rules.time_zone.clone(),
+        };
+
+        // A time that is read in the wrong zone could change a late deduction. So if there is a due
+        // date and no zone is configured, every time in the files must state its UTC offset.
+        let mut uses_course_zone = false;
+        if zone_name.is_none()
+            && let Some((path, student)) = self.find_time_without_offset()?
+        {
+            let has_due_date = exercises.iter().any(|id| rules.due(id).is_some());
+            if rules.lacks_time_zone && has_due_date {
+                return Err(RosterFileError::TimeWithoutZone { path, student }.into());
+            }
+            uses_course_zone = true;
+        }
+
+        let given_roster = read_if_given(self.roster, &zone)?;
+        let worksheet = read_if_given(self.worksheet, &zone)?;
+        let Some(mut roster) = worksheet::combine(given_roster, worksheet, earlier) else {
+            if self.time_zone.is_some() {
+                return Err(RosterFileError::ZoneWithoutFile.into());
+            }
+            return Ok(None);
+        };
+
+        // Record `--time-zone` for later runs. If a time was read in the course's zone, record that
+        // zone too, so that a later change of it is noticed.
+        roster.time_zone = zone_name.map(str::to_owned);
+        if uses_course_zone && roster.course_zone.is_none() {
+            roster.course_zone = Some(name_zone(&zone).to_owned());
+        }
+
+        // Warn where Moodle's due dates or delays contradict the course.
+        roster.check_deadlines(rules, exercises, &zone);
+        Ok(Some(roster))
+    }
+
+    /// Returns the first file and student that have a time without a UTC offset.
+    fn find_time_without_offset(self) -> Result<Option<(PathBuf, StudentId)>, RosterFileError> {
+        for path in [self.roster, self.worksheet].into_iter().flatten() {
+            // Only a time without an offset changes when the file is read in another zone.
+            let in_utc = read_file(path, &TimeZone::UTC)?;
+            let in_other_zone = read_file(path, &TimeZone::fixed(jiff::tz::offset(1)))?;
+
+            for (line, other_line) in in_utc.lines.into_iter().zip(in_other_zone.lines) {
+                if line != other_line {
+                    return Ok(Some((path.to_owned(), line.student.id)));
+                }
+            }
+        }
+        Ok(None)
+    }
+}
+
+/// Reads a CSV file as a roster. Times without an offset are in `zone`.
+fn read_file(path: &Path, zone: &TimeZone) -> Result<Roster, RosterFileError> {
+    let bytes = fs_err::read(path).map_err(RosterFileError::Unreadable)?;
+    Roster::parse(&bytes, zone).map_err(|source| RosterFileError::Invalid {
+        path: path.to_owned(),
+        source,
+    })
+}
+
+fn read_if_given(path: Option<&Path>, zone: &TimeZone) -> Result<Option<Roster>, RosterFileError> {
+    path.map(|path| read_file(path, zone)).transpose()
+}
+
+fn find_zone(name: &str) -> Result<TimeZone, RosterFileError> {
+    dates::find_zone(name).ok_or_else(|| RosterFileError::UnknownZone {
+        name: name.to_owned(),
+    })
+}

@@ -1,0 +1,176 @@
+//! Combines a Moodle worksheet with the instructor's roster, or with an earlier worksheet.
+//!
+//! The instructor's own values always stay. The worksheet fills in what the roster lacks.
+
+use crate::uploads::matching;
+use crate::uploads::roster::{Line, Roster};
+use crate::{Attention, Concern, Platform, Student};
+
+/// Combines the instructor's `roster` and Moodle's `worksheet`, as given in this run, into one
+/// roster. Returns `None` if the run has neither. A worksheet that comes alone updates the
+/// `earlier` roster of the class.
+pub(super) fn combine(
+    roster: Option<Roster>,
+    worksheet: Option<Roster>,
+    earlier: Option<&Roster>,
+) -> Option<Roster> {
+    let Some(worksheet) = worksheet else {
+        return roster;
+    };
+
+    if let Some(roster) = roster {
+        // A roster with Moodle's statuses is itself a worksheet, so the other one is not needed.
+        if roster.has_worksheet() {
+            return Some(roster);
+        }
+        return Some(roster.completed_by(&worksheet));
+    }
+
+    match earlier {
+        None => Some(worksheet),
+        // The new worksheet replaces the old one, but keeps the cells that the instructor added.
+        Some(earlier) if earlier.is_worksheet() => Some(worksheet.with_additions_of(earlier)),
+        // The instructor's own roster stays, and the worksheet fills in what it lacks.
+        Some(earlier) => {
+            let mut roster = earlier.clone();
+            roster.warnings.clear();
+            Some(roster.completed_by(&worksheet))
+        }
+    }
+}
+
+impl Roster {
+    /// Returns whether this is a Moodle worksheet whose IDs are Moodle's participant numbers.
+    fn is_worksheet(&self) -> bool {
+        self.lines.iter().all(|line| {
+            let is_completed = line.written.is_some();
+            line.moodle.is_some()
+                && !is_completed
+                && line.student.id.as_str() == line.student.lms_id
+        })
+    }
+
+    /// Returns this worksheet with the cells that the instructor had appended to an `earlier`
+    /// download of the worksheet, such as `upload` and `extension_days`.
+    fn with_additions_of(mut self, earlier: &Self) -> Self {
+        let has_own_teams = !earlier.has_moodle_groups && !self.has_moodle_groups;
+        for line in &mut self.lines {
+            let id = &line.student.id;
+            if let Some(old_line) = earlier.lines.iter().find(|old| old.student.id == *id) {
+                line.keep_additions_of(old_line);
+                if has_own_teams {
+                    fill_if_empty(&mut line.student.team, &old_line.student.team);
+                }
+            }
+        }
+        self
+    }
+
+    /// Returns this roster with the numbers, groups, times and extensions from a Moodle
+    /// `worksheet`. Adds a warning about students who have no certain line in the worksheet.
+    ///
+    /// The instructor's own values stay, and the values from an earlier worksheet are replaced.
+    fn completed_by(mut self, worksheet: &Self) -> Self {
+        // Find each student's line in the worksheet. `as_written` is the student as the instructor
+        // described them, without the values from an earlier worksheet.
+        let students: Vec<&Student> = self.lines.iter().map(Line::as_written).collect();
+        let matches = matching::find_lines(&students, &worksheet.lines);
+
+        let mut unmatched_ids = Vec::new();
+        for (line, matched) in self.lines.iter_mut().zip(matches) {
+            // A student needs exactly one line. `line.moodle` is set if an earlier worksheet had
+            // the student.
+            match matched.as_deref() {
+                Ok(&[index]) => line.complete_from(&worksheet.lines[index]),
+                _ if line.moodle.is_some() => line.warn(
+                    "not on the latest Moodle worksheet, so the group and the times of an earlier one apply",
+                ),
+                _ => unmatched_ids.push(line.student.id.to_string()),
+            }
+        }
+
+        if !unmatched_ids.is_empty() {
+            self.warnings.push(format!(
+                "no line of the Moodle worksheet is certainly that of {}, so its times and extensions do not \
+                 apply to them; give their `email` or `lms_id` in the roster",
+                unmatched_ids.join(", ")
+            ));
+        }
+        self.warnings.extend(worksheet.warnings.iter().cloned());
+        self
+    }
+}
+
+impl Line {
+    /// Returns the student as the instructor wrote them in the roster, without the values that a
+    /// Moodle worksheet has added.
+    fn as_written(&self) -> &Student {
+        self.written.as_deref().unwrap_or(&self.student)
+    }
+
+    /// Adds `text` to this student's attention items, as a problem with the roster. Does nothing if
+    /// the student has that item already.
+    fn warn(&mut self, text: &str) {
+        let item = Attention::new(Concern::Roster, text);
+        if !self.student.attention.contains(&item) {
+            self.student.attention.push(item);
+        }
+    }
+
+    /// Copies the instructor's values from `old_line` into the cells that this line leaves empty.
+    /// Of two extensions, the longer is kept.
+    fn keep_additions_of(&mut self, old_line: &Self) {
+        let student = &mut self.student;
+        let old = &old_line.student;
+        fill_if_empty(&mut self.upload, &old_line.upload);
+        fill_if_empty(&mut student.section, &old.section);
+        student.submitted_at = student.submitted_at.or(old.submitted_at);
+        student.due = student.due.or(old.due);
+        student.extension_days = student.extension_days.max(old.extension_days);
+    }
+
+    /// Completes this line of the roster from `worksheet_line`, the same student's line in Moodle's
+    /// worksheet. Takes Moodle's status, and fills in the name, email address, team, section and
+    /// number where this line lacks them.
+    fn complete_from(&mut self, worksheet_line: &Self) {
+        let participant = &worksheet_line.student;
+
+        // Go back to the instructor's own cells, so that values from an earlier worksheet are
+        // replaced. `self.written` is the saved copy of these cells, if a worksheet has completed
+        // this line before. `self.moodle` is the status from the last worksheet, if any.
+        if let Some(written) = &self.written {
+            self.student = Student::clone(written);
+        } else if self.moodle.is_none() {
+            // This is the first worksheet, so the line has only the instructor's cells. Save them.
+            self.written = Some(Box::new(self.student.clone()));
+        } else {
+            // An earlier worksheet served as the roster, so there is no saved copy. It is not known
+            // which cells are the instructor's. A team that differs is therefore kept and reported.
+            self.student.attention.clear();
+            if !self.student.team.is_empty() && self.student.team != participant.team {
+                self.warn(
+                    "the team in the roster is not the group in the latest Moodle worksheet; give the roster \
+                     again along with the worksheet",
+                );
+            }
+        }
+
+        // Fill the gaps from the worksheet.
+        let student = &mut self.student;
+        fill_if_empty(&mut student.name, &participant.name);
+        fill_if_empty(&mut student.email, &participant.email);
+        fill_if_empty(&mut student.team, &participant.team);
+        fill_if_empty(&mut student.section, &participant.section);
+        if student.lms_id.is_empty() {
+            student.lms_id.clone_from(&participant.lms_id);
+            student.lms_platform = Platform::Moodle;
+        }
+        self.moodle.clone_from(&worksheet_line.moodle);
+    }
+}
+
+fn fill_if_empty(field: &mut String, value: &str) {
+    if field.is_empty() {
+        value.clone_into(field);
+    }
+}

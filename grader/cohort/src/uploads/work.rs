@@ -1,0 +1,102 @@
+//! Names the contents of uploads, so that uploads can be compared without reading their files.
+//!
+//! A class stores an upload in two parts, each under a key: the graded sources, and the other
+//! files. The two keys together are the upload's *version*. A key also depends on how the upload
+//! was read: for which exercises, with which starters, and by which release of moulinette. The
+//! digests in [`Work`] depend only on the files that the authors wrote.
+
+use std::collections::BTreeMap;
+
+use crate::disk::storage;
+use moulinette_model::ids::ExerciseId;
+use moulinette_submission::load::{LoadOutcome, OtherFiles, Submission};
+
+/// The placeholder that stands for the version (the digests of the files) of a student who has no
+/// upload.
+pub(crate) const NO_UPLOAD: &str = "none";
+/// The placeholder that stands for the version of work that cannot be identified. The placeholder
+/// matches the files of no upload.
+pub(crate) const UNKNOWN_UPLOAD: &str = "unknown";
+
+/// A digest of an upload's graded sources for each exercise that the upload was read for. The
+/// digest is `None` if the upload lacks the exercise.
+pub(crate) type Work = BTreeMap<ExerciseId, Option<String>>;
+
+/// A digest of an upload's other text files, such as a written answer, for each exercise that the
+/// upload was read for. The files that belong to no exercise are part of every digest.
+pub(crate) type OtherTexts = BTreeMap<ExerciseId, String>;
+
+/// Joins the keys of an upload's graded sources and of its other files into a version. An empty
+/// `sources_key` gives [`NO_UPLOAD`].
+pub(crate) fn join_keys(sources_key: &str, other_files_key: &str) -> String {
+    if sources_key.is_empty() {
+        return NO_UPLOAD.to_owned();
+    }
+    if other_files_key.is_empty() {
+        return sources_key.to_owned();
+    }
+    format!("{sources_key}+{other_files_key}")
+}
+
+/// Splits a version into the key of the graded sources and the key of the other files. The second
+/// key is empty if no other files are stored.
+pub(crate) fn split_version(version: &str) -> (&str, &str) {
+    version.split_once('+').unwrap_or((version, ""))
+}
+
+/// Returns the digests of the graded sources in `submission`, which was read for `exercises`.
+pub(crate) fn digest_sources(submission: &Submission, exercises: &[ExerciseId]) -> Work {
+    let mut work = Work::new();
+    for id in exercises {
+        work.insert(id.clone(), submission.exercises.get(id).map(digest_outcome));
+    }
+    work
+}
+
+/// Returns the digests of the text files in `other_files`, which were read for `exercises`.
+pub(crate) fn digest_other_texts(other_files: &OtherFiles, exercises: &[ExerciseId]) -> OtherTexts {
+    let no_texts = BTreeMap::new();
+
+    let mut digests = OtherTexts::new();
+    for id in exercises {
+        let own_texts = match other_files.exercises.get(id) {
+            Some(files) => &files.texts,
+            None => &no_texts,
+        };
+        let bytes = serde_json::to_vec(&(own_texts, &other_files.outside.texts));
+        let digest = storage::digest(&bytes.expect("all keys are strings"));
+        digests.insert(id.clone(), digest);
+    }
+    digests
+}
+
+/// Returns whether two uploads that were read for `exercises` have the same graded sources and the
+/// same other text files.
+pub(crate) fn is_same(first: &Submission, second: &Submission, exercises: &[ExerciseId]) -> bool {
+    let other_texts = |it: &Submission| digest_other_texts(&it.other_files, exercises);
+    digest_sources(first, exercises) == digest_sources(second, exercises)
+        && other_texts(first) == other_texts(second)
+}
+
+/// Returns whether two uploads agree in each exercise that both were read for. `first` and `second`
+/// map the exercises of each upload to digests of its files.
+pub(crate) fn agree<Digest: PartialEq>(
+    first: &BTreeMap<ExerciseId, Digest>,
+    second: &BTreeMap<ExerciseId, Digest>,
+) -> bool {
+    first
+        .iter()
+        .all(|(id, digest)| second.get(id).is_none_or(|other| other == digest))
+}
+
+fn digest_outcome(outcome: &LoadOutcome) -> String {
+    let bytes = match outcome {
+        LoadOutcome::Received(sources) => {
+            let crates = sources.with_earlier();
+            let files = crates.map(|it| (&it.files, &it.assets, &it.manifest, &it.workspace));
+            serde_json::to_vec(&Vec::from_iter(files))
+        }
+        LoadOutcome::Malformed(findings) => serde_json::to_vec(findings),
+    };
+    storage::digest(&bytes.expect("all keys are strings"))
+}
