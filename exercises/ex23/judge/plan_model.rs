@@ -111,17 +111,16 @@ impl Plan {
             return 0;
         }
 
-        // Each node ends with `share` partitions, and `extras` of the nodes with one more.
-        let share = self.current.len() / self.nodes.len();
-        let mut extras = self.current.len() % self.nodes.len();
+        let min_per_node = self.current.len() / self.nodes.len();
+        let mut nodes_with_one_more = self.current.len() % self.nodes.len();
 
         let mut staying = 0;
         for name in &self.nodes {
             let held = self.current.iter().filter(|(_, holder)| holder == name).count();
-            staying += held.min(share);
-            if held > share && extras > 0 {
+            staying += held.min(min_per_node);
+            if held > min_per_node && nodes_with_one_more > 0 {
                 staying += 1;
-                extras -= 1;
+                nodes_with_one_more -= 1;
             }
         }
         self.current.len() - staying

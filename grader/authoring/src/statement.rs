@@ -301,7 +301,7 @@ fn point_rows(package: &Package, cap_title: &str) -> Vec<String> {
         }
 
         // A criterion of lints may lose a fixed number of points for each finding.
-        if let Some(each) = criterion.deduction() {
+        if let Some(each) = criterion.cost_per_finding() {
             let points = tr!("points", count = each);
             title += &format!(" *({})*", tr!("lint-deduction", points = points));
         }

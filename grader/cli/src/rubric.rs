@@ -82,7 +82,7 @@ fn show(named: &[ExerciseId], common: &Common) -> Result<String, CliError> {
 
     let mut tables = Vec::new();
     for (id, package) in &packages {
-        let name = report::id_and_title(id, package.exercise.title.base());
+        let name = report::id_and_title(id, package.exercise.title.default_wording());
         let weight = rules.weight(id).number();
         let rubric = describe(package);
         tables.push(format!("{name} (weight {weight})\n{rubric}"));
@@ -163,11 +163,15 @@ fn describe(package: &Package) -> String {
 
         // `base` gives the wording for instructors, which is in English if the title has an English
         // version.
-        let title = criterion.title.base();
+        let title = criterion.title.default_wording();
         text += &format!("{points:7.2}  {title} ({})\n", tags(criterion).join(", "));
 
         // A check's share is the part of the criterion's points that it is worth.
-        for ((id, _), share) in criterion.checks.iter().zip(score::shares(criterion)) {
+        for ((id, _), share) in criterion
+            .checks
+            .iter()
+            .zip(score::rounded_check_points(criterion))
+        {
             let is_critical = critical.checks.contains(id);
             let tag = if is_critical { " (critical)" } else { "" };
             text += &format!("{:14.2}  {id}{tag}\n", share.number());
@@ -186,7 +190,7 @@ fn describe(package: &Package) -> String {
         text += &format!("  Cap if a critical check fails: {}\n", critical.cap);
     }
     for (id, reason) in rubric.voided() {
-        text += &format!("  Does not count: {id}: {}\n", reason.base());
+        text += &format!("  Does not count: {id}: {}\n", reason.default_wording());
         text.extend(describe_limit(package, id));
     }
 
@@ -230,7 +234,7 @@ fn tags(criterion: &Criterion) -> Vec<String> {
     if criterion.rule == Rule::AllOrNothing {
         tags.push("all or nothing".to_owned());
     }
-    if let Some(each) = criterion.deduction() {
+    if let Some(each) = criterion.cost_per_finding() {
         tags.push(format!("{each} off per finding"));
     }
     if criterion.visibility == Visibility::Undisclosed {

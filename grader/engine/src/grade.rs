@@ -77,7 +77,6 @@ impl Grader {
         catalog: &Arc<Catalog>,
         request: &Request,
     ) -> Result<Grading, GradeError> {
-        // `summary` collects the facts about the whole grading, such as its timing and digests.
         let summary = Summary::start(&self.env, self.options.seed, request);
 
         // 1. Load: find the exercises and read their sources.
@@ -86,13 +85,13 @@ impl Grader {
             submission,
         } = load::in_job(catalog, request, &summary.queue).await?;
 
-        // 2 to 4. Policy, build and run, for all exercises at once. `cached_or` calls `stages` only
-        // if the exercise was submitted and has no cached results.
+        // 2 to 4. Policy, build and run, for all exercises at once.
         let mut exercises = Vec::new();
         for package in slowest_first(&catalog) {
             let outcome = submission.exercises.get(&package.exercise.id);
-            let stages = |sources, queue| self.run_exercise(package, sources, &Scope::All, queue);
-            exercises.push(self.cached_or(package, outcome, request, stages));
+            let run_stages =
+                |sources, queue| self.run_exercise(package, sources, &Scope::All, queue);
+            exercises.push(self.load_or_run(package, outcome, request, run_stages));
         }
         let graded = try_join_all(exercises).await?;
 

@@ -39,7 +39,7 @@ pub mod working_code;
 use batches::FAIL_FAST_BATCH;
 use checks::record;
 pub use error::{JudgeError, RunError};
-use job::{CheckJob, check_job};
+use job::{CheckJob, run_in_slot};
 
 /// Settings that affect the results of checks.
 #[derive(Debug, Clone, Default)]
@@ -119,7 +119,7 @@ async fn run_until_failure(
         records.extend(run_public(context, programs, &public, options).await?);
         records.extend(run_hidden(context, programs, &hidden, options).await?);
 
-        if records.iter().any(|record| !record.verdict.earns()) {
+        if records.iter().any(|record| !record.verdict.is_pass()) {
             break;
         }
     }
@@ -141,7 +141,7 @@ async fn run_public(
     let mut jobs = Vec::new();
     for batch in batches::public(ids, &context.package) {
         let work = move |job: &CheckJob<'_>| job.public(&batch);
-        jobs.push(check_job(context, programs, options, work));
+        jobs.push(run_in_slot(context, programs, options, work));
     }
 
     let batch_records = try_join_all(jobs).await?;
@@ -158,7 +158,7 @@ async fn run_hidden(
     let mut jobs = Vec::new();
     for batch in batches::hidden(ids, context.package.exercise.network) {
         let work = move |job: &CheckJob<'_>| job.hidden(&batch);
-        jobs.push(check_job(context, programs, options, work));
+        jobs.push(run_in_slot(context, programs, options, work));
     }
 
     let batch_records = try_join_all(jobs).await?;

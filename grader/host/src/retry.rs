@@ -79,10 +79,8 @@ pub fn settle<R: Run, E>(
     control: impl Fn() -> Result<(), E>,
     is_crowded: impl Fn() -> bool,
 ) -> Result<Vec<Settled<R>>, E> {
-    // `run_pending` runs the steps that are not settled yet, and records their results in
-    // `history`. `last_run` holds only the error of the latest call of `run`, if it failed.
     let mut history = History::new(count);
-    let mut last_run = history.run_pending(&mut run);
+    let mut latest_result = history.run_pending(&mut run);
 
     for _ in 0..RETRIES {
         // Nobody waits for the result of a cancelled job, so it must not hold up the others.
@@ -97,7 +95,7 @@ pub fn settle<R: Run, E>(
         if !history.has_seen_trouble() && !is_crowded() {
             if control().is_ok() {
                 tracing::debug!("retrying a failure of unknown cause, beside the other jobs");
-                last_run = history.run_pending(&mut run);
+                latest_result = history.run_pending(&mut run);
                 continue;
             }
 
@@ -111,7 +109,7 @@ pub fn settle<R: Run, E>(
             if control_result.is_err() {
                 history.blame_host();
             }
-            last_run = history.run_pending(&mut run);
+            latest_result = history.run_pending(&mut run);
             control_result
         });
         // If all steps are settled now, their results count even though the control may have
@@ -127,6 +125,6 @@ pub fn settle<R: Run, E>(
     if !history.is_settled() && !scheduler::is_cancelled() && control().is_err() {
         exclusion::run_alone(&control)?;
     }
-    last_run?;
+    latest_result?;
     Ok(history.finish())
 }

@@ -181,11 +181,11 @@ impl Queue {
         let slot = self.dispatcher.acquire(Some(self.rank)).await;
         let job = CurrentJob::new(&self.dispatcher);
 
-        // `hold` never returns. It is dropped, with the slot, when the work is done.
+        // The slot is released when the work is done.
         tokio::select! {
             biased;
             result = self.execute(stage, job.clone(), work) => result,
-            never = self.hold(slot, stage, &job) => never,
+            never = self.hold_until_dropped(slot, stage, &job) => never,
         }
     }
 
@@ -250,7 +250,7 @@ impl Queue {
 
     /// Holds `slot` for a running job, and never returns. A job that runs checks gives up the slot
     /// while its processes sleep, and takes a new slot when they wake up.
-    async fn hold<T>(&self, mut slot: Slot, stage: Stage, job: &CurrentJob) -> T {
+    async fn hold_until_dropped<T>(&self, mut slot: Slot, stage: Stage, job: &CurrentJob) -> T {
         if stage != Stage::Checks {
             return std::future::pending().await;
         }

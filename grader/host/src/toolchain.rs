@@ -24,7 +24,7 @@ pub const PATH: &str = "/usr/local/bin:/usr/bin:/bin";
 #[derive(Debug, Clone)]
 pub struct Toolchain {
     /// The path of the compiler where it is installed.
-    trusted: PathBuf,
+    trusted_rustc: PathBuf,
     /// The path by which jobs start the compiler. If jobs cannot reach the installed compiler, this
     /// is in a copy of the toolchain (its *mirror*).
     rustc: PathBuf,
@@ -91,22 +91,20 @@ impl Toolchain {
         let sysroot_key = Key::of_command("sysroot", rustc);
         let sysroot = probes.get(sysroot_key, || ask(rustc, &["--print", "sysroot"]))?;
 
-        // `trusted` is the installed compiler, for use outside the sandbox. The field `rustc` is
-        // the compiler for jobs, which `for_jobs` may later replace with a copy.
-        let trusted = Path::new(sysroot.trim_end()).join("bin/rustc");
+        let trusted_rustc = Path::new(sysroot.trim_end()).join("bin/rustc");
 
-        let version_key = Key::of_compiler("version", &trusted);
-        let version = probes.get(version_key, || ask(trusted.as_os_str(), &["-vV"]))?;
+        let version_key = Key::of_compiler("version", &trusted_rustc);
+        let version = probes.get(version_key, || ask(trusted_rustc.as_os_str(), &["-vV"]))?;
         let Some(host) = version.lines().find_map(|line| line.strip_prefix("host: ")) else {
             return Err(ToolchainError::NotRustc {
-                command: format!("{} -vV", trusted.display()),
+                command: format!("{} -vV", trusted_rustc.display()),
                 answer: version,
             });
         };
 
         Ok(Self {
-            rustc: trusted.clone(),
-            trusted,
+            rustc: trusted_rustc.clone(),
+            trusted_rustc,
             host: host.to_owned(),
             version,
             linker: find("cc", PATH),
@@ -126,7 +124,7 @@ impl Toolchain {
         }
 
         // Look for a part of the installed compiler's path that other users may not access.
-        let installed_rustc = &self.trusted;
+        let installed_rustc = &self.trusted_rustc;
         let Some(inaccessible) = closed_to_others(installed_rustc) else {
             return Ok(self);
         };
@@ -161,7 +159,11 @@ impl Toolchain {
         name: &str,
         self_test: impl FnOnce() -> Result<(), E>,
     ) -> Result<(), E> {
-        let sysroot = self.trusted.ancestors().nth(2).unwrap_or(&self.trusted);
+        let sysroot = self
+            .trusted_rustc
+            .ancestors()
+            .nth(2)
+            .unwrap_or(&self.trusted_rustc);
         let fingerprint = mirror::fingerprint(sysroot, &self.host, &self.version).ok();
         let key = fingerprint.map(|fingerprint| Key::of_fingerprint(name, &fingerprint));
 
@@ -172,7 +174,7 @@ impl Toolchain {
     /// Returns the release and the path of the compiler, for messages.
     pub fn describe(&self) -> String {
         let release = self.version.lines().next().unwrap_or_default();
-        format!("{release} at {}", self.trusted.display())
+        format!("{release} at {}", self.trusted_rustc.display())
     }
 
     /// Returns the compiler for sandboxed jobs.
@@ -199,7 +201,7 @@ impl Toolchain {
 
     /// Returns the compiler at its installed location, for use outside the sandbox.
     pub fn trusted_rustc(&self) -> &Path {
-        &self.trusted
+        &self.trusted_rustc
     }
 
     /// Returns the output of `rustc -vV`.
@@ -277,7 +279,7 @@ mod tests {
     fn jobs_do_not_read_the_whole_sysroot_of_a_system_compiler() {
         let readable = |rustc: &str| {
             let toolchain = Toolchain {
-                trusted: rustc.into(),
+                trusted_rustc: rustc.into(),
                 rustc: rustc.into(),
                 version: String::new(),
                 host: String::new(),

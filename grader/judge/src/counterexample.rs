@@ -122,7 +122,6 @@ impl Counterexample {
             lines.push(line);
         }
 
-        // `without_steps` supplies the message, and leaves the optional parts empty.
         Self {
             lines,
             found_after,

@@ -98,9 +98,7 @@ impl Meter {
     ///
     /// Fails if the program has reached the disk limit, now or earlier.
     pub fn poll(&mut self, pids: &[u32]) -> Result<(), OutOfDisk> {
-        // `result` fails if the bytes last measured (`used`) have reached the `ceiling`, which is
-        // the limit plus the size of the files that the folder had at the start.
-        self.result()?;
+        self.require_below_ceiling()?;
         if self.polled.elapsed() < MIN_INTERVAL {
             return Ok(());
         }
@@ -137,7 +135,7 @@ impl Meter {
         // Pause in proportion to the time that measuring took, to bound the cost of measuring.
         self.sampled_free_space = free_space;
         self.next_sample = Instant::now() + self.polled.elapsed() * PAUSE_FACTOR;
-        self.result()
+        self.require_below_ceiling()
     }
 
     /// Measures the folder of a program that has ended, or that waits for more work.
@@ -146,9 +144,9 @@ impl Meter {
     ///
     /// Fails if the program has reached the disk limit, now or earlier.
     pub fn check(&mut self) -> Result<(), OutOfDisk> {
-        self.result()?;
+        self.require_below_ceiling()?;
         self.used = self.measure(&[], Locked::Open);
-        self.result()
+        self.require_below_ceiling()
     }
 
     /// Returns the error for a program that the kernel ended because one file grew too large.
@@ -169,7 +167,7 @@ impl Meter {
         tally.bytes()
     }
 
-    fn result(&self) -> Result<(), OutOfDisk> {
+    fn require_below_ceiling(&self) -> Result<(), OutOfDisk> {
         if self.used < self.ceiling {
             return Ok(());
         }

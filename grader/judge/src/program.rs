@@ -137,11 +137,10 @@ fn answer_request<L: Protocol>(
             shrinks,
             timeouts,
         } => {
-            // The submission runs in a sandboxed process (`Remote`), and the reference in the
-            // judge's own process. While a hang is shrunk, the timeouts are shortened according to
-            // the time that a second copy of the reference takes.
-            let calibration = Some(InProcess::new(reference));
-            let mut submission = Remote::new(launcher, timeouts, calibration);
+            // While a hang is shrunk, the timeouts are shortened according to the time that a
+            // second copy of the reference takes.
+            let timed_reference = Some(InProcess::new(reference));
+            let mut submission = Remote::new(launcher, timeouts, timed_reference);
 
             for name in &names {
                 let task = Task::Search {
@@ -178,8 +177,6 @@ fn answer_request<L: Protocol>(
             budgets,
             timeouts,
         } => {
-            // `candidate` and `baseline` are the commands that start the workloads, built with the
-            // submission and with the reference respectively.
             let bench = Bench::new(&candidate, &baseline, timeouts, Settings::default());
             measure_budgets(bench, &budgets, judge.events)?;
         }
@@ -195,8 +192,8 @@ fn measure_budgets(
 ) -> Result<(), JudgeError> {
     for budget in budgets {
         let event = bench.grade(budget).map_err(|error| match error {
-            // The status `Failed` means that the workload panicked on the reference, so the budget
-            // is faulty. The host may have caused any other status.
+            // A workload that panics on the reference is faulty. The host may have caused any other
+            // status.
             InternalError::BaselineFailed(Status::Failed, detail) => JudgeError::FaultyCheck {
                 name: budget.id.clone(),
                 message: format!("on the reference, it {detail}"),
@@ -308,13 +305,13 @@ impl<'a, L: Protocol> Judge<'a, L> {
             reference_launcher.map(|launcher| Remote::new(launcher, timeouts, None));
 
         // After a hang, the time limits are reduced to a multiple of the time that the reference
-        // needs. `calibration` measures that time by running the script in the judge's process, so
-        // it is turned off for untrusted scripts.
-        let calibration = match confined_reference {
+        // needs. The reference is timed in the judge's process, which must not run untrusted
+        // scripts.
+        let timed_reference = match confined_reference {
             Some(_) => None,
             None => Some(InProcess::new(self.reference)),
         };
-        let mut submission = Remote::new(launcher, timeouts, calibration);
+        let mut submission = Remote::new(launcher, timeouts, timed_reference);
         if detailed {
             submission.capture_output();
         }
@@ -324,8 +321,7 @@ impl<'a, L: Protocol> Judge<'a, L> {
             if let Some(reference) = &mut confined_reference {
                 self.run_check(&name, task, &mut submission, reference)?;
 
-                // `fault` returns the error if the host could not start the reference's runner.
-                if let Some(error) = reference.fault() {
+                if let Some(error) = reference.take_host_fault() {
                     return Err(error.into());
                 }
             } else {
@@ -341,7 +337,7 @@ impl<'a, L: Protocol> Judge<'a, L> {
     /// its failure recurs reliably.
     fn emit_results(&mut self, submission: &mut Remote<L>) -> Result<(), JudgeError> {
         let events = self.pending.confirm(submission);
-        if let Some(error) = submission.fault() {
+        if let Some(error) = submission.take_host_fault() {
             return Err(error.into());
         }
 
@@ -371,23 +367,20 @@ impl<'a, L: Protocol> Judge<'a, L> {
         submission.reset();
         let started = Instant::now();
 
-        // `runner` is the property runner, which runs the check's scripts. In a replay,
-        // `finish_replay` replaces the verdict if the stored script no longer fits the check.
         let mut runner = task.into_runner(name, &mut *submission, reference);
         let raw_verdict = runner.run_check(check.run);
         let (verdict, calls) = runner.finish_replay(raw_verdict);
         let runs = runner.runs();
 
-        // A counterexample may come with a generated Rust test that reproduces the failure.
-        // `confirmation` is a request to run that test's script again after the last check, to make
-        // sure that the failure recurs.
+        // The script of a generated test runs again after the last check, to make sure that the
+        // failure recurs.
         let result = CheckResult::new(name, verdict);
         let test = result.as_ref().ok().and_then(CheckResult::test);
         let confirmation = test.and_then(|test| runner.take_confirmation(test));
 
         // Report a fault of the host before any error in `result`, because the fault may have
         // caused that error.
-        if let Some(error) = submission.fault() {
+        if let Some(error) = submission.take_host_fault() {
             return Err(error.into());
         }
 

@@ -72,14 +72,14 @@ pub struct PropertyRunner<'a, L: Protocol> {
     /// The number of scripts that `forall` generates.
     cases: u32,
     /// The number of times that each script is run.
-    tries: u32,
+    runs_per_script: u32,
     /// The number of scripts that the subject has run.
     runs: u32,
     /// Whether failing scripts are shrunk.
     shrinks: bool,
     /// The number of searches, such as calls of `forall`, that the check has started. A stored
     /// script names the search that found it, so that a replay applies the same property.
-    parts: u32,
+    parts_begun: u32,
     /// The reason why a property could not be decided, for the first script on which that happened.
     undecided: Option<String>,
     /// Whether a race could not be checked, because the runner is not instrumented.
@@ -109,16 +109,16 @@ impl<'a, L: Protocol> PropertyRunner<'a, L> {
         seed: u64,
         check: &str,
     ) -> Self {
-        subject.begin();
+        subject.reset_total_time();
         Self {
             subject,
             reference,
             seed: seed_for_check(seed, check),
             cases: DEFAULT_CASES,
-            tries: 1,
+            runs_per_script: 1,
             runs: 0,
             shrinks: true,
-            parts: 0,
+            parts_begun: 0,
             undecided: None,
             has_skipped_race: false,
             tolerance: tolerance::Tolerance::Nothing,
@@ -178,7 +178,7 @@ impl<'a, L: Protocol> PropertyRunner<'a, L> {
     /// Sets how often each script runs, also during shrinking. Use this for concurrent scripts,
     /// whose responses vary between runs.
     pub fn tries(&mut self, tries: u32) -> &mut Self {
-        self.tries = tries.max(1);
+        self.runs_per_script = tries.max(1);
         self
     }
 

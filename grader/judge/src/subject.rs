@@ -37,19 +37,21 @@ pub trait Subject<L: Protocol> {
 
     /// Gives the subject a new allowance of time, by resetting the limit on the total time of its
     /// scripts. Called before each check and before shrinking.
-    fn begin(&mut self) {}
+    fn reset_total_time(&mut self) {}
 
-    /// Like [`Self::begin`], before a burst. Until the next call of `begin`, reaching a limit is no
-    /// fault of the subject: the script is not repeated, and later scripts keep their full limits.
+    /// Like [`Self::reset_total_time`], before a burst. Until the next reset, reaching a limit is
+    /// no fault of the subject: the script is not repeated, and later scripts keep their full
+    /// limits.
     fn begin_burst(&mut self) {
-        self.begin();
+        self.reset_total_time();
     }
 
     /// Gives the following scripts their full time limits. A hang shortens the limits for the sake
     /// of shrinking, so this must be called before scripts that can decide a verdict.
     fn restore_limits(&mut self) {}
 
-    /// Returns whether the scripts since [`Self::begin`] have each taken most of their time limit.
+    /// Returns whether the scripts since [`Self::reset_total_time`] have each taken most of their
+    /// time limit.
     fn is_slow(&self) -> bool {
         false
     }

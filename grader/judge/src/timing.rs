@@ -11,7 +11,7 @@
 //! - *Drift* cancels out because batches run in A B B A order.
 //! - *State* builds up as a workload runs, such as the history of a key, and may make each call
 //!   slower. A loaded host needs more iterations, so the workload is set up again at a fixed age
-//!   ([`Settings::max_age`]).
+//!   ([`Settings::max_batches_per_setup`]).
 //! - *Inputs* that an operation changes or consumes are made anew for each iteration, before the
 //!   batch. If a batch would need too many, the result is inconclusive.
 //! - *Remembered answers* make all calls but the first cheap. The cost that they save is measured
@@ -108,34 +108,34 @@ impl Bench {
         let started = Instant::now();
         let cpu_before = self.candidate.cpu();
 
-        // `detail` explains the verdict, and `figures` holds the measured numbers, if there are
-        // any.
         let mut crash = None;
         let mut reason = None;
-        let (verdict, detail, figures) = match self.measure(budget) {
+        let outcome = match self.measure(budget) {
             Ok(outcome) => outcome,
             Err(BenchError::Internal(error)) => return Err(error),
-            Err(BenchError::Submission(verdict, detail)) => (verdict, detail, None),
+            Err(BenchError::Submission(verdict, detail)) => Outcome::unmeasured(verdict, detail),
             Err(BenchError::Failed(cause)) => {
                 let detail = cause.message();
                 reason = Some(cause);
-                (Status::Failed, detail, None)
+                Outcome::unmeasured(Status::Failed, detail)
             }
             Err(BenchError::Crashed(termination)) => {
                 crash = Some(termination);
-                (Status::Crashed, termination.to_string(), None)
+                Outcome::unmeasured(Status::Crashed, termination.to_string())
             }
-            Err(BenchError::CpuLimit { .. }) => (Status::TimedOut, Hang::Busy.to_string(), None),
+            Err(BenchError::CpuLimit { .. }) => {
+                Outcome::unmeasured(Status::TimedOut, Hang::Busy.to_string())
+            }
         };
 
         let cpu = self.candidate.cpu().saturating_sub(cpu_before);
         Ok(Event::Budget {
             name: budget.id.clone(),
-            verdict,
-            detail,
+            verdict: outcome.verdict,
+            detail: outcome.detail,
             reason,
             crash,
-            figures,
+            figures: outcome.figures,
             cpu_ms: cpu.as_secs_f64() * 1e3,
             wall_ms: started.elapsed().as_secs_f64() * 1e3,
         })
@@ -167,7 +167,10 @@ impl Bench {
                 Err(error) => return Err(error),
             }
         }
-        Ok((Status::Inconclusive, COARSE_CLOCK.to_owned(), None))
+        Ok(Outcome::unmeasured(
+            Status::Inconclusive,
+            COARSE_CLOCK.to_owned(),
+        ))
     }
 
     /// Sets up the workload in both processes, and returns its first call in each. Fails if their

@@ -219,7 +219,14 @@ fn a_coarse_clock_decides_nothing_but_wrong_results() {
     for workload in ["sum", "pairs"] {
         for result in measure_both(["slower", "baseline"], workload, settings) {
             assert!(
-                matches!(result, Ok((Status::Inconclusive, _, None))),
+                matches!(
+                    result,
+                    Ok(Outcome {
+                        verdict: Status::Inconclusive,
+                        figures: None,
+                        ..
+                    })
+                ),
                 "{result:?}"
             );
         }
@@ -238,7 +245,11 @@ fn a_long_measurement_sets_the_workload_up_again() {
     };
     for result in measure_both(["same", "baseline"], "ages", settings) {
         assert!(
-            matches!(&result, Ok((Status::Passed, _, Some(figures))) if figures.samples >= 60),
+            matches!(
+                &result,
+                Ok(Outcome { verdict: Status::Passed, figures: Some(figures), .. })
+                    if figures.samples >= 60
+            ),
             "{result:?}"
         );
     }

@@ -85,10 +85,10 @@ impl Change {
                 let raised = percent.plus(&scale.percent(points));
                 // Added points stop at the full mark, but do not lower one that a bonus put above
                 // it.
-                let ceiling = percent.max(Exact::full());
+                let ceiling = percent.max(Exact::hundred());
                 raised.min(ceiling)
             }
-            Self::Subtract(points) => percent.less(&scale.percent(points)),
+            Self::Subtract(points) => percent.saturating_sub(&scale.percent(points)),
             Self::Set(mark) => scale.percent(mark),
         }
     }

@@ -138,7 +138,7 @@ impl CourseRules {
 
         let grace = SignedDuration::from_mins(self.late.grace_minutes.into());
         let end = last_due.checked_add(grace).unwrap_or(Timestamp::MAX);
-        (now <= self.late.last_instant(end)).then_some(end)
+        (now <= self.late.end_of_due_time(end)).then_some(end)
     }
 
     /// Checks that the lateness of `exercise` can be assessed without guessing its assignment.

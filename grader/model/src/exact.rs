@@ -23,7 +23,7 @@ impl Exact {
     pub const ONE: Self = Self(RBig::ONE);
 
     /// Returns full marks as a percentage: 100.
-    pub fn full() -> Self {
+    pub fn hundred() -> Self {
         Self::from(100)
     }
 
@@ -56,7 +56,7 @@ impl Exact {
     }
 
     /// Subtracts `other`, stopping at zero.
-    pub fn less(&self, other: &Self) -> Self {
+    pub fn saturating_sub(&self, other: &Self) -> Self {
         Self(&self.0 - &other.0).max(Self::ZERO)
     }
 
@@ -76,13 +76,13 @@ impl Exact {
 
     /// Rounds to the nearest hundredth. A tie is rounded up.
     pub fn round(&self) -> Points {
-        let hundredths = self.times(&Self::full()).0.round();
+        let hundredths = self.times(&Self::hundred()).0.round();
         Points::from_hundredths(hundredths.try_into().unwrap_or(u64::MAX))
     }
 
     /// Rounds up to a hundredth.
     pub(crate) fn round_up(&self) -> Points {
-        let hundredths = self.times(&Self::full()).0.ceil();
+        let hundredths = self.times(&Self::hundred()).0.ceil();
         Points::from_hundredths(hundredths.try_into().unwrap_or(u64::MAX))
     }
 

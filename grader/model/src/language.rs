@@ -90,16 +90,16 @@ impl Text {
 
     /// Returns the wording for scorecard fields and instructors, which is the English wording if
     /// there is one.
-    pub fn base(&self) -> &str {
+    pub fn default_wording(&self) -> &str {
         self.get(Language::English)
     }
 
-    /// Returns the wordings that differ from [`Text::base`], by language.
+    /// Returns the wordings that differ from [`Text::default_wording`], by language.
     pub fn translations(&self) -> Translations {
         let mut translations = Translations::new();
         for language in Language::ALL {
             let version = self.get(language);
-            if version != self.base() {
+            if version != self.default_wording() {
                 translations.insert(language, version.to_owned());
             }
         }
@@ -115,7 +115,7 @@ impl Text {
     }
 
     /// Returns the text on one line in each language, as [`unwrap_lines`] does.
-    pub fn unwrapped(&self) -> Self {
+    pub fn with_joined_lines(&self) -> Self {
         Self::from_fn(|language| unwrap_lines(self.get(language)))
     }
 

@@ -102,7 +102,7 @@ impl Points {
     }
 
     /// Subtracts `other`, saturating at zero.
-    pub fn less(self, other: Self) -> Self {
+    pub fn saturating_sub(self, other: Self) -> Self {
         Self(self.0.saturating_sub(other.0))
     }
 

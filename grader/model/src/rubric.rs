@@ -195,22 +195,26 @@ pub enum RubricError {
 }
 
 impl Criterion {
-    /// Returns the most points that the criterion can earn, out of the exercise's 100.
-    pub fn value(&self) -> Exact {
-        self.factor.times(&self.cap.unwrap_or(self.points).into())
+    /// Converts `points` as the rubric file states them to points out of the exercise's 100.
+    pub fn scale(&self, points: Points) -> Exact {
+        self.factor.times(&points.into())
     }
 
-    /// Returns the most points that the criterion can earn ([`Criterion::value`]), rounded for
+    /// Returns the most points that the criterion can earn, out of the exercise's 100.
+    pub fn max_points(&self) -> Exact {
+        self.scale(self.cap.unwrap_or(self.points))
+    }
+
+    /// Returns the most points that the criterion can earn ([`Criterion::max_points`]), rounded for
     /// display.
     pub fn possible(&self) -> Points {
-        self.value().round()
+        self.max_points().round()
     }
 
     /// Returns the points that each finding of a lint costs, rounded for display. Returns `None` if
     /// the criterion does not deduct points per finding.
-    pub fn deduction(&self) -> Option<Points> {
-        let each = self.per_finding?;
-        Some(self.factor.times(&each.into()).round())
+    pub fn cost_per_finding(&self) -> Option<Points> {
+        Some(self.scale(self.per_finding?).round())
     }
 
     /// Returns the total weight of the `selected` checks.
@@ -248,12 +252,13 @@ impl Rubric {
             return Err(errors);
         }
 
-        // `value` is the most that a criterion can earn, and `factor` multiplies its points.
-        // Dividing every factor by `sum` and multiplying it by 100 (`full`) does the scaling.
         let regular = criteria.iter().filter(|criterion| !criterion.bonus);
-        let sum: Exact = regular.map(Criterion::value).sum();
+        let unscaled_total: Exact = regular.map(Criterion::max_points).sum();
         for criterion in &mut criteria {
-            criterion.factor = criterion.factor.times(&Exact::full()).over(&sum);
+            criterion.factor = criterion
+                .factor
+                .times(&Exact::hundred())
+                .over(&unscaled_total);
         }
         Ok(Self {
             exercise,
@@ -305,8 +310,7 @@ impl Rubric {
     /// that are neither `bonus` nor marked by hand (`manual`) are then scaled up to their former
     /// total, so their checks keep their relative value. Manual criteria keep their points.
     pub fn without(&self, dropped: &[CheckId]) -> Option<Self> {
-        // `factor` multiplies a criterion's points. Scale it by the fraction of the checks' total
-        // weight that remains.
+        // Scale each criterion by the fraction of its checks' total weight that remains.
         let all_checks = |_: &CheckId| true;
         let mut criteria = self.criteria.clone();
         for criterion in &mut criteria {
@@ -416,7 +420,7 @@ impl Rubric {
 /// Returns the total of the criteria without `bonus` or `manual`.
 fn automatic_points(criteria: &[Criterion]) -> Exact {
     let regular = criteria.iter().filter(|it| !it.bonus && !it.manual);
-    regular.map(Criterion::value).sum()
+    regular.map(Criterion::max_points).sum()
 }
 
 /// Validates each criterion, and checks that no two have the same ID or select the same check.

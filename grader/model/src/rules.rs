@@ -274,7 +274,7 @@ impl LatePolicy {
     /// Returns the last instant that still meets the `due` date, without any grace period. This is
     /// `due` itself, except that a due time such as 23:59:59, in the last second of a minute,
     /// includes that whole second.
-    pub fn last_instant(&self, due: Timestamp) -> Timestamp {
+    pub fn end_of_due_time(&self, due: Timestamp) -> Timestamp {
         let is_last_second = due.as_second().rem_euclid(60) == 59 && due.subsec_nanosecond() == 0;
         if !is_last_second {
             return due;

@@ -138,7 +138,7 @@ impl CheckRecord {
     /// Returns all that a student may see of this result of a secret check: the verdict. All fields
     /// are listed, so that a new field needs a decision here.
     pub fn to_secret(&self) -> Self {
-        let detail = if self.verdict.earns() {
+        let detail = if self.verdict.is_pass() {
             ""
         } else {
             SECRET_DETAIL

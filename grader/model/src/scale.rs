@@ -22,12 +22,17 @@ impl Scale {
 
     /// Converts a percentage to a mark. This is the only rounding of a mark.
     pub fn mark(self, percent: &Exact) -> Points {
-        percent.times(&self.0.into()).over(&Exact::full()).round()
+        percent
+            .times(&self.0.into())
+            .over(&Exact::hundred())
+            .round()
     }
 
     /// Converts a mark to a percentage.
     pub fn percent(self, mark: Points) -> Exact {
-        Exact::from(mark).times(&Exact::full()).over(&self.0.into())
+        Exact::from(mark)
+            .times(&Exact::hundred())
+            .over(&self.0.into())
     }
 
     /// Converts a threshold in percent, such as the pass mark, to the lowest mark that reaches it.
@@ -54,7 +59,7 @@ impl Scale {
         if mark >= pass_mark {
             grade.max(lowest_pass)
         } else {
-            grade.min(lowest_pass.less(Points::from_hundredths(1)))
+            grade.min(lowest_pass.saturating_sub(Points::from_hundredths(1)))
         }
     }
 }

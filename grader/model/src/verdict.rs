@@ -45,7 +45,7 @@ pub enum Verdict {
 
 impl Verdict {
     /// Returns whether the check passed.
-    pub fn earns(self) -> bool {
+    pub fn is_pass(self) -> bool {
         self == Self::Passed
     }
 

@@ -180,7 +180,7 @@ impl ClassPage {
             self.uncounted.add(row_index, card, exercise);
 
             for check in checks::decided(exercise) {
-                row.checks.record(check.verdict.earns());
+                row.checks.record(check.verdict.is_pass());
             }
 
             let cell = Cell {

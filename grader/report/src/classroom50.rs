@@ -112,7 +112,7 @@ fn exercise_tests(card: &Scorecard, score: u32, maximum: u32) -> Vec<Test> {
     let mut by_mark = Vec::new();
     for (exercise, &max_score) in card.exercises.iter().zip(&maxima) {
         let percentage = &exercise.exact;
-        let hundred = Exact::full();
+        let hundred = Exact::hundred();
         let ideal = percentage.times(&max_score.into()).over(&hundred);
         by_mark.push(Share::new(&ideal, max_score));
     }

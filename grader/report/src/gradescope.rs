@@ -174,8 +174,7 @@ fn weighted_tests(card: &Scorecard, maximum: &Exact, total: Option<Points>) -> V
     let mut tests = Vec::new();
     for (index, exercise) in best_first.into_iter().enumerate() {
         let worth = per_weight.times(&exercise.weight.into());
-        // `exercise.exact` is the unrounded percentage, and `Exact::full()` is 100.
-        earned = earned.plus(&worth.times(&exercise.exact).over(&Exact::full()));
+        earned = earned.plus(&worth.times(&exercise.exact).over(&Exact::hundred()));
         possible = possible.plus(&worth);
 
         // The running total must not exceed `total`, and must equal `total` from the last exercise
@@ -189,8 +188,8 @@ fn weighted_tests(card: &Scorecard, maximum: &Exact, total: Option<Points>) -> V
         };
         let possible_rounded = possible.round();
 
-        let score = earned_rounded.less(earned_given);
-        let max_score = possible_rounded.less(possible_given);
+        let score = earned_rounded.saturating_sub(earned_given);
+        let max_score = possible_rounded.saturating_sub(possible_given);
         tests.push(test(card, exercise, score, max_score));
         earned_given = earned_rounded;
         possible_given = possible_rounded;

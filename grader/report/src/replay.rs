@@ -32,7 +32,7 @@ pub(super) fn suggestion(
         check.verdict,
         Verdict::NotRun | Verdict::NotCompiled | Verdict::Inconclusive
     );
-    let has_passed = check.verdict.earns();
+    let has_passed = check.verdict.is_pass();
     // A lint runs no code, and its findings are already in the scorecard.
     if has_passed || has_no_result || check.id.kind() == CheckKind::Lint {
         return None;

@@ -320,6 +320,6 @@ fn write_first_results(
 fn count_passed(records: &[CheckRecord]) -> usize {
     records
         .iter()
-        .filter(|record| record.verdict.earns())
+        .filter(|record| record.verdict.is_pass())
         .count()
 }

@@ -32,7 +32,7 @@ unsafe fn hooks() -> Option<&'static Hooks> {
 /// Calls `hook` with the scheduler's hooks, without changing `errno`. Returns `None` if no race
 /// between two threads is running.
 #[inline(always)]
-unsafe fn call<T>(hook: impl FnOnce(&Hooks) -> T) -> Option<T> {
+unsafe fn if_racing<T>(hook: impl FnOnce(&Hooks) -> T) -> Option<T> {
     let hooks = hooks()?;
     let errno = *__errno_location();
     let result = hook(hooks);
@@ -42,7 +42,7 @@ unsafe fn call<T>(hook: impl FnOnce(&Hooks) -> T) -> Option<T> {
 
 #[inline(always)]
 unsafe fn point() {
-    call(|hooks| (hooks.point)());
+    if_racing(|hooks| (hooks.point)());
 }
 
 /// `__ATOMIC_SEQ_CST`.
@@ -187,10 +187,9 @@ unsafe extern "C" fn __wrap_syscall(
     let mut woken_by_scheduler = 0;
     match (number, operation & FUTEX_COMMAND) {
         (SYS_FUTEX, FUTEX_WAIT | FUTEX_WAIT_BITSET) => {
-            // `call` runs a hook of the scheduler, and returns `None` outside a race.
-            // `NOT_EMULATED` means that the scheduler does not control this thread. In both cases
-            // the kernel performs the wait below.
-            let result = call(|hooks| (hooks.wait)(word as _, value as u32, timeout(operation, time as _)));
+            // Outside a race, or if the scheduler does not control this thread, the kernel performs
+            // the wait below.
+            let result = if_racing(|hooks| (hooks.wait)(word as _, value as u32, timeout(operation, time as _)));
             match result {
                 None | Some(NOT_EMULATED) => {}
                 Some(WOKEN) => return 0,
@@ -201,7 +200,7 @@ unsafe extern "C" fn __wrap_syscall(
             }
         }
         (SYS_FUTEX, FUTEX_WAKE | FUTEX_WAKE_BITSET) => {
-            woken_by_scheduler = call(|hooks| (hooks.wake)(word as _)).unwrap_or(0);
+            woken_by_scheduler = if_racing(|hooks| (hooks.wake)(word as _)).unwrap_or(0);
         }
         _ => {}
     }
@@ -215,16 +214,16 @@ unsafe extern "C" fn __wrap_syscall(
 
 #[unsafe(no_mangle)]
 unsafe extern "C" fn __wrap_sched_yield() -> c_int {
-    call(|hooks| (hooks.spin)());
+    if_racing(|hooks| (hooks.spin)());
     __real_sched_yield()
 }
 
 /// Lets the other threads of a race run during a blocking call.
 #[inline(always)]
 unsafe fn blocking(real: impl FnOnce() -> c_int) -> c_int {
-    call(|hooks| (hooks.leave)());
+    if_racing(|hooks| (hooks.leave)());
     let result = real();
-    call(|hooks| (hooks.enter)());
+    if_racing(|hooks| (hooks.enter)());
     result
 }
 

@@ -30,7 +30,7 @@ pub(crate) fn flush() {
 
 /// In debugging mode, prints a delimiter which tells the judge that the following output belongs to
 /// the step `index`.
-pub(crate) fn mark_step(index: usize) {
+pub(crate) fn print_step_delimiter(index: usize) {
     if is_on() {
         flush();
         // A single write, so that other threads cannot split the delimiter.

@@ -97,9 +97,8 @@ fn take_steps<L: Protocol>(
     script: Vec<L::Step>,
     mut emit: impl FnMut(Answer<L::Response>),
 ) {
-    // In a replay, `mark_step` prints a delimiter that assigns the following output to a step. Step
-    // 0 is marked here already, so that it gets anything printed while the driver is created.
-    debugging::mark_step(0);
+    // Step 0 is marked here already, so that it gets anything printed while the driver is created.
+    debugging::print_step_delimiter(0);
     let mut driver = match caught(make) {
         Ok(driver) => driver,
         Err(failure) => {
@@ -114,7 +113,7 @@ fn take_steps<L: Protocol>(
     let step_count = script.len();
     for (index, step) in script.into_iter().enumerate() {
         if index > 0 {
-            debugging::mark_step(index);
+            debugging::print_step_delimiter(index);
         }
         let result = caught(|| L::perform(&mut driver, step));
 

@@ -31,7 +31,7 @@ pub struct Limits {
 impl Limits {
     /// Returns the most memory that all processes together may occupy, in bytes. The headroom lets
     /// a single process reach its own limit first, and report the failed allocation.
-    pub(crate) fn resident(&self) -> u64 {
+    pub(crate) fn max_resident_bytes(&self) -> u64 {
         let headroom = self.memory / 4 + (32 << 20);
         let touched_stacks = self.stacks / 32;
         self.memory + headroom + touched_stacks

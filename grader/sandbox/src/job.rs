@@ -25,7 +25,7 @@ pub struct Job {
     /// at the same time.
     pub dir: PathBuf,
     /// All environment variables of the program. `HOME` and `TMPDIR` default to `dir`. If
-    /// `children` is set, `PATH` defaults to the directories of the system's programs.
+    /// `allows_children` is set, `PATH` defaults to the directories of the system's programs.
     pub env: Vec<(OsString, OsString)>,
     /// The resource limits.
     pub limits: Limits,
@@ -49,7 +49,7 @@ pub struct Job {
     pub network: Network,
     /// Whether a [`Profile::Run`] job may start, wait for and signal other programs, namely the
     /// programs in `reads` and the system's programs. Those programs share the job's limits.
-    pub children: bool,
+    pub allows_children: bool,
     /// The contents of standard input.
     pub stdin: Vec<u8>,
     /// The input on descriptor 3. Output on descriptor 4 is returned in the outcome. With `None`,
@@ -85,7 +85,7 @@ impl Job {
             profile,
             reads: Vec::new(),
             network: Network::None,
-            children: false,
+            allows_children: false,
             stdin: Vec::new(),
             channel: None,
             cancel: CancellationToken::new(),

@@ -111,21 +111,19 @@ fn score_in_course(
         }
     }
 
-    // `score.exact` is the percentage before rounding.
     let percent = limit_bonus(&score.exact, rules);
     if let Some(submitted_at) = session.submitted_at {
         score.late = late::assess(rules, &score.id, &percent, submitted_at);
     }
 
-    // `kept` is the fraction of the points, from 0 to 1, that remains after the late penalty. It
-    // also applies to the upper bound, which exists if a check was inconclusive.
+    // The late penalty also applies to the upper bound, which exists if a check was inconclusive.
     let days_late = score.late.as_ref().map_or(0, |late| late.days);
-    let kept = late::kept_share(&rules.late, days_late);
-    let lower = percent.times(&kept);
+    let kept_fraction = late::fraction_after_penalty(&rules.late, days_late);
+    let lower = percent.times(&kept_fraction);
     let upper = score
         .exact_at_most
         .as_ref()
-        .map(|at_most| limit_bonus(at_most, rules).times(&kept));
+        .map(|at_most| limit_bonus(at_most, rules).times(&kept_fraction));
     score.set_percentage(lower, upper);
     score
 }
@@ -148,7 +146,7 @@ fn drop_details_of_missing(score: &mut ExerciseScore, hand: Hand<'_>) {
 /// Limits the percentage of an exercise to 100, if the course limits bonuses per exercise.
 fn limit_bonus(percent: &Exact, rules: &CourseRules) -> Exact {
     match rules.bonus_limit {
-        BonusLimit::Exercise => percent.clone().min(Exact::full()),
+        BonusLimit::Exercise => percent.clone().min(Exact::hundred()),
         BonusLimit::None | BonusLimit::Mark => percent.clone(),
     }
 }

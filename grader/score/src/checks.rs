@@ -15,28 +15,29 @@ use moulinette_model::verdict::Verdict;
 /// was not built and run, all checks get the same verdict with the reason. The checks have no
 /// points yet.
 pub(crate) fn list(result: &ExerciseResult<'_>) -> Vec<CheckScore> {
-    // `infos` describes the checks as the course declares them.
-    let infos = result.checks;
+    let declared_checks = result.checks;
     let mut checks = match &result.results {
-        RunResults::Missing => {
-            all_with_verdict(infos, Verdict::NotRun, "the exercise was not submitted")
-        }
+        RunResults::Missing => all_with_verdict(
+            declared_checks,
+            Verdict::NotRun,
+            "the exercise was not submitted",
+        ),
         RunResults::Unfinished { reason } => {
-            all_with_verdict(infos, Verdict::NotRun, reason.text.as_str())
+            all_with_verdict(declared_checks, Verdict::NotRun, reason.text.as_str())
         }
         RunResults::Refused { .. } => all_with_verdict(
-            infos,
+            declared_checks,
             Verdict::NotRun,
             "the submission was refused; see its findings",
         ),
         RunResults::BuildFailed { .. } => all_with_verdict(
-            infos,
+            declared_checks,
             Verdict::NotCompiled,
             "the submission does not compile",
         ),
         RunResults::Graded {
             checks: records, ..
-        } => all_from_records(infos, records, result.rubric.voided()),
+        } => all_from_records(declared_checks, records, result.rubric.voided()),
     };
 
     // The trust level says whether the verdict is decided inside the submission's process, where it
@@ -58,7 +59,7 @@ pub(crate) fn remove_voided(
     for check in checks.extract_if(.., |check| reasons.contains_key(&check.id)) {
         let reason = &reasons[&check.id];
         voided.push(VoidedCheck {
-            reason: reason.base().to_owned(),
+            reason: reason.default_wording().to_owned(),
             reason_translations: reason.translations(),
             check,
         });
@@ -106,7 +107,6 @@ fn all_from_records(
         check.findings = record.findings;
         check.resource = record.resource;
 
-        // `command` is the cargo command by which the student can reproduce the failure.
         if record.verdict != Verdict::Passed {
             check.command = info.command.clone();
         }

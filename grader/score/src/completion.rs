@@ -42,7 +42,7 @@ pub(crate) fn find_missing(result: &ExerciseResult<'_>) -> Option<MissingComplet
 
     Some(MissingCompletion {
         cause,
-        text: completion.text.base().to_owned(),
+        text: completion.text.default_wording().to_owned(),
         text_translations: completion.text.translations(),
         declarations: completion.declarations.clone(),
     })

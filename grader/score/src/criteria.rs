@@ -12,7 +12,7 @@ use moulinette_model::rubric::{Criterion, Rubric, Rule};
 use moulinette_model::verdict::Verdict;
 
 /// The points of a criterion and of each of its checks.
-pub(crate) struct Marked {
+pub(crate) struct CriterionPoints {
     /// The earned and possible points of each check, in the criterion's order. These points are
     /// rounded, and only used for display.
     pub(crate) checks: Vec<(CheckId, Score)>,
@@ -41,10 +41,10 @@ pub(crate) fn count_findings(checks: &[CheckScore]) -> FindingCounts {
 /// Returns the sum of `earned`, which holds the points of each criterion of `rubric`, in order.
 /// While hand marks are awaited (`hand` is `None`), the automatic points are rescaled to 100, apart
 /// from bonuses.
-pub(crate) fn total(rubric: &Rubric, hand: Hand<'_>, earned: Vec<Exact>) -> Exact {
+pub(crate) fn rescaled_total(rubric: &Rubric, hand: Hand<'_>, earned: Vec<Exact>) -> Exact {
     let factor = match hand {
         Some(_) => Exact::ONE,
-        None => Exact::full().over(&rubric.automatic_points()),
+        None => Exact::hundred().over(&rubric.automatic_points()),
     };
 
     let mut total = Exact::ZERO;
@@ -64,91 +64,81 @@ pub(crate) fn total(rubric: &Rubric, hand: Hand<'_>, earned: Vec<Exact>) -> Exac
 ///
 /// `hand` has the exercise's hand marks, or is `None` while they are awaited. `findings` has the
 /// number of findings of each failed lint.
-pub(crate) fn mark(
+pub(crate) fn score(
     criterion: &Criterion,
     hand: Hand<'_>,
     verdict_of: impl Fn(&CheckId) -> Verdict,
     findings: &FindingCounts,
-) -> Marked {
-    // A criterion of lints can set a price for each finding.
-    if let Some(each) = criterion.per_finding {
-        return deduct_findings(criterion, each, verdict_of, findings);
+) -> CriterionPoints {
+    if let Some(cost) = criterion.per_finding {
+        return deduct_findings(criterion, &criterion.scale(cost), verdict_of, findings);
     }
 
-    // `earns(id)` says whether a check gets its points. Under the rule "all or nothing", no check
-    // does unless all have passed.
-    let earns = earns(criterion, verdict_of);
+    let earns_points = earning_rule(criterion, verdict_of);
 
-    // `shares` gives the rounded points that each check is worth.
     let mut checks = Vec::new();
-    for ((id, _), possible) in criterion.checks.iter().zip(shares(criterion)) {
-        let earned = if earns(id) { possible } else { Points::ZERO };
+    for ((id, _), possible) in criterion.checks.iter().zip(rounded_check_points(criterion)) {
+        let earned = if earns_points(id) {
+            possible
+        } else {
+            Points::ZERO
+        };
         checks.push((id.clone(), Score { earned, possible }));
     }
 
-    // The rubric's points are multiplied by `factor`, so that they add up to 100 for the exercise.
-    // `share` sums the exact points of the checks that earn.
-    //
-    // A criterion can have a `cap` of its own, below the sum of its checks, so that some checks may
-    // fail without loss. `value` is that cap, or else the criterion's full points.
     let uncapped = match hand_mark(criterion, hand) {
-        Some(mark) if criterion.manual => criterion.factor.times(&mark.points.into()),
-        _ => share(criterion, earns),
+        Some(mark) if criterion.manual => criterion.scale(mark.points),
+        _ => points_of(criterion, earns_points),
     };
-    Marked {
+    CriterionPoints {
         checks,
-        earned: uncapped.min(criterion.value()),
+        earned: uncapped.min(criterion.max_points()),
     }
 }
 
-/// Scores a criterion that consists of lints, where every finding costs `each` points. Returns the
-/// points of the criterion and of each lint. `findings` has the number of findings of each failed
-/// lint. A lint that could not examine the code loses its whole share of the criterion's points.
+/// Scores a criterion of lints, in which each finding costs `cost_per_finding` out of the
+/// exercise's 100 points. A lint that could not examine the code loses all its points.
 fn deduct_findings(
     criterion: &Criterion,
-    each: Points,
+    cost_per_finding: &Exact,
     verdict_of: impl Fn(&CheckId) -> Verdict,
     findings: &FindingCounts,
-) -> Marked {
-    // A lint has examined the code if it passed (`earns`), or if it failed with findings.
-    let was_checked = |id: &CheckId| match verdict_of(id) {
+) -> CriterionPoints {
+    let has_examined_code = |id: &CheckId| match verdict_of(id) {
         Verdict::Failed => findings.contains_key(id),
-        verdict => verdict.earns(),
+        verdict => verdict.is_pass(),
     };
 
-    // `each` is in the points of the rubric file. `Rubric::new` has set `factor`, which scales such
-    // points so that the exercise is worth 100.
-    let price = criterion.factor.times(&each.into());
-    let cost_of = |id: &CheckId| match findings.get(id) {
-        Some(&count) if verdict_of(id) != Verdict::NotRun => price.times(&count.into()),
+    let cost_of_findings = |id: &CheckId| match findings.get(id) {
+        Some(&count) if verdict_of(id) != Verdict::NotRun => cost_per_finding.times(&count.into()),
         _ => Exact::ZERO,
     };
 
-    // A lint's share is its part of the criterion's points, by weight. `share` returns the exact
-    // sum of the shares of the lints that have examined the code. `less` subtracts, and stops at
-    // zero.
-    let lost: Exact = criterion.checks.iter().map(|(id, _)| cost_of(id)).sum();
-    let uncapped = share(criterion, was_checked).less(&lost);
+    let total_cost: Exact = criterion
+        .checks
+        .iter()
+        .map(|(id, _)| cost_of_findings(id))
+        .sum();
+    let uncapped = points_of(criterion, has_examined_code).saturating_sub(&total_cost);
 
-    // Work out the rounded points to show for each lint. The findings of one lint may cost more
-    // than its share. The excess is taken from the other lints, so that the shown points add up to
-    // at most `uncapped`. `shares` returns the rounded share of each lint.
+    // The findings of one lint may cost more than the lint is worth. The excess is taken from the
+    // other lints, so that the points shown add up to at most `uncapped`.
     let mut remaining = uncapped.round();
     let mut checks = Vec::new();
-    for ((id, _), possible) in criterion.checks.iter().zip(shares(criterion)) {
+    for ((id, _), possible) in criterion.checks.iter().zip(rounded_check_points(criterion)) {
         let mut earned = Points::ZERO;
-        if was_checked(id) {
-            earned = possible.less(cost_of(id).round()).min(remaining);
+        if has_examined_code(id) {
+            earned = possible
+                .saturating_sub(cost_of_findings(id).round())
+                .min(remaining);
         }
-        remaining = remaining.less(earned);
+        remaining = remaining.saturating_sub(earned);
         checks.push((id.clone(), Score { earned, possible }));
     }
 
-    Marked {
+    CriterionPoints {
         checks,
-        // `value` is the most that the criterion can earn: its `cap` if it has one, or else the sum
-        // of its shares.
-        earned: uncapped.min(criterion.value()),
+        earned: uncapped.min(criterion.max_points()),
     }
 }
 
@@ -159,7 +149,7 @@ pub(crate) fn hand_mark<'a>(criterion: &Criterion, hand: Hand<'a>) -> Option<&'a
 
 /// Returns a function that tells whether a check of `criterion` earns its points. The check must
 /// have passed, and under the rule "all or nothing" so must all other checks of the criterion.
-pub(crate) fn earns(
+pub(crate) fn earning_rule(
     criterion: &Criterion,
     verdict_of: impl Fn(&CheckId) -> Verdict,
 ) -> impl Fn(&CheckId) -> bool {
@@ -167,20 +157,20 @@ pub(crate) fn earns(
         && criterion
             .checks
             .iter()
-            .any(|(id, _)| !verdict_of(id).earns());
-    move |id: &CheckId| !earns_nothing && verdict_of(id).earns()
+            .any(|(id, _)| !verdict_of(id).is_pass());
+    move |id: &CheckId| !earns_nothing && verdict_of(id).is_pass()
 }
 
 /// Returns the points that the `selected` checks of `criterion` are worth together. The criterion's
 /// own `cap`, an optional limit on what the criterion can earn, is not applied.
-pub(crate) fn share(criterion: &Criterion, selected: impl Fn(&CheckId) -> bool) -> Exact {
+pub(crate) fn points_of(criterion: &Criterion, selected: impl Fn(&CheckId) -> bool) -> Exact {
     criterion
         .weight(selected)
         .times(&points_per_weight(criterion))
 }
 
 /// Returns the rounded points that each check of `criterion` is worth, in the criterion's order.
-pub fn shares(criterion: &Criterion) -> impl Iterator<Item = Points> {
+pub fn rounded_check_points(criterion: &Criterion) -> impl Iterator<Item = Points> {
     let unit = points_per_weight(criterion);
 
     // Exact arithmetic is slow, so neighbours of equal weight share one computation.
@@ -198,7 +188,7 @@ pub fn shares(criterion: &Criterion) -> impl Iterator<Item = Points> {
 
 /// Returns the points of a check of weight 1.
 fn points_per_weight(criterion: &Criterion) -> Exact {
-    let points = criterion.factor.times(&criterion.points.into());
+    let points = criterion.scale(criterion.points);
     let total_weight = criterion.weight(|_| true);
     points.over(&total_weight)
 }
@@ -216,9 +206,9 @@ pub(crate) fn points_before_penalties(
 ) -> Exact {
     let mut earned = Vec::new();
     for criterion in rubric.criteria() {
-        earned.push(mark(criterion, hand, &verdict_of, findings).earned);
+        earned.push(score(criterion, hand, &verdict_of, findings).earned);
     }
-    let total = total(rubric, hand, earned);
+    let total = rescaled_total(rubric, hand, earned);
 
     let critical = rubric.critical();
     let is_capped = critical

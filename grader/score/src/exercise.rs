@@ -43,16 +43,12 @@ pub(crate) fn score(
         .collect();
     let verdict_of = |id: &CheckId| verdicts.get(id).copied().unwrap_or(Verdict::NotRun);
 
-    // The number of findings of each failed lint, for criteria that deduct points per finding.
-    let counts = criteria::count_findings(&checks);
+    let finding_counts = criteria::count_findings(&checks);
 
-    // A criterion is a group of checks that share a number of points. This call also writes the
-    // criterion and the points of each check into `checks`.
-    let (criteria, earned) = score_criteria(rubric, hand, verdict_of, &counts, &mut checks);
+    // This call also writes the criterion and the points of each check into `checks`.
+    let (criteria, earned) = score_criteria(rubric, hand, verdict_of, &finding_counts, &mut checks);
 
-    // The cap is `Some` only if a critical check did not pass and `earned` exceeds the limit that
-    // the rubric sets for that case.
-    let cap = critical_cap(&checks, &earned, rubric.critical().cap);
+    let cap = find_exceeded_cap(&checks, &earned, rubric.critical().cap);
     let capped = match &cap {
         Some(cap) => Exact::from(cap.limit),
         None => earned,
@@ -72,8 +68,7 @@ pub(crate) fn score(
         .map(|penalty| Exact::from(penalty.lost))
         .sum();
 
-    // The percentage before rounding. `less` subtracts, and stops at zero.
-    let exact = capped.less(&lost);
+    let exact = capped.saturating_sub(&lost);
 
     let missing_completion = completion::find_missing(result);
     let mut undecided = BTreeSet::new();
@@ -89,7 +84,7 @@ pub(crate) fn score(
     // The upper bound of a provisional percentage, in which every undecided check passes.
     let provisional = checks.iter().any(|check| undecided.contains(&check.id));
     let exact_at_most = if provisional {
-        Some(best_case(rubric, hand, verdict_of, &undecided, &counts).less(&lost))
+        Some(best_case(rubric, hand, verdict_of, &undecided, &finding_counts).saturating_sub(&lost))
     } else {
         None
     };
@@ -97,7 +92,7 @@ pub(crate) fn score(
     // The caller fills in the exercise's weight and lateness, which depend on the course's rules.
     ExerciseScore {
         id: result.exercise.id.clone(),
-        title: result.exercise.title.base().to_owned(),
+        title: result.exercise.title.default_wording().to_owned(),
         title_translations: result.exercise.title.translations(),
         folder: result.folder.clone(),
         entry: result.exercise.entry.clone(),
@@ -123,7 +118,7 @@ pub(crate) fn score(
             rubric,
             result.exercise,
             verdict_of,
-            &counts,
+            &finding_counts,
         )),
         penalties,
         late: None,
@@ -166,17 +161,15 @@ fn score_criteria(
     let mut earned = Vec::new();
     let mut points_by_check = BTreeMap::new();
     for criterion in rubric.criteria() {
-        // `marked` has the exact points that the criterion earned, and the rounded points of each
-        // of its checks.
-        let marked = criteria::mark(criterion, hand, &verdict_of, findings);
+        let criterion_points = criteria::score(criterion, hand, &verdict_of, findings);
         scores.push(describe_criterion(
             criterion,
-            marked.earned.round(),
+            criterion_points.earned.round(),
             hand,
             &verdict_of,
         ));
-        earned.push(marked.earned);
-        for (check_id, points) in marked.checks {
+        earned.push(criterion_points.earned);
+        for (check_id, points) in criterion_points.checks {
             points_by_check.insert(check_id, (criterion.id.clone(), points));
         }
     }
@@ -188,8 +181,7 @@ fn score_criteria(
         }
     }
 
-    // While points given by hand are awaited, `total` rescales the points of the checks to 100.
-    (scores, criteria::total(rubric, hand, earned))
+    (scores, criteria::rescaled_total(rubric, hand, earned))
 }
 
 /// Returns the description of `criterion` for the scorecard, given the points that it `earned`.
@@ -207,20 +199,17 @@ fn describe_criterion(
         None => String::new(),
     };
 
-    // `earns` is true only for the verdict `passed`.
     let passed_checks = criterion
         .checks
         .iter()
-        .filter(|(id, _)| verdict_of(id).earns());
+        .filter(|(id, _)| verdict_of(id).is_pass());
 
-    // `base` is the English title, if there is one. `deduction` is the number of points that each
-    // finding costs, if the rubric sets `per_finding` for the criterion.
     CriterionScore {
         id: criterion.id.clone(),
-        title: criterion.title.base().to_owned(),
+        title: criterion.title.default_wording().to_owned(),
         title_translations: criterion.title.translations(),
         rule: criterion.rule,
-        per_finding: criterion.deduction(),
+        per_finding: criterion.cost_per_finding(),
         bonus: criterion.bonus,
         visibility: criterion.visibility,
         manual: criterion.manual,
@@ -255,7 +244,7 @@ fn best_case(
 
 /// Returns the cap on the exercise, if a critical check did not pass and the `uncapped` points
 /// exceed `limit`.
-fn critical_cap(checks: &[CheckScore], uncapped: &Exact, limit: Points) -> Option<CapScore> {
+fn find_exceeded_cap(checks: &[CheckScore], uncapped: &Exact, limit: Points) -> Option<CapScore> {
     let mut failed = Vec::new();
     for check in checks {
         if check.triggers_cap() {

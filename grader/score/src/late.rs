@@ -23,18 +23,15 @@ pub(crate) fn assess(
     let due = rules.due(exercise)?;
     let grace = SignedDuration::from_mins(i64::from(rules.late.grace_minutes));
 
-    // `last_instant` is `due`, except that a due time such as 23:59:59 includes that whole second.
-    // It does not include the grace period.
-    let last_instant = rules.late.last_instant(due);
-    if submitted_at.duration_since(last_instant) <= grace {
+    let end_of_due_time = rules.late.end_of_due_time(due);
+    if submitted_at.duration_since(end_of_due_time) <= grace {
         return None;
     }
 
-    let days = started_days(last_instant, submitted_at, &rules.time_zone);
-    // `kept` is the fraction of the points, from 0 to 1, that remains after the deduction.
-    let kept = kept_share(&rules.late, days);
+    let days = started_days(end_of_due_time, submitted_at, &rules.time_zone);
+    let kept_fraction = fraction_after_penalty(&rules.late, days);
     let before = percent.round();
-    let after = percent.times(&kept).round();
+    let after = percent.times(&kept_fraction).round();
 
     // The scorecard names the time zone in which the days were counted, unless that is UTC.
     let time_zone = match rules.time_zone.iana_name() {
@@ -46,13 +43,13 @@ pub(crate) fn assess(
         due: due.to_string(),
         days,
         time_zone,
-        kept_percent: kept.times(&Exact::full()).number(),
-        lost: before.less(after),
+        kept_percent: kept_fraction.times(&Exact::hundred()).number(),
+        lost: before.saturating_sub(after),
     })
 }
 
 /// Returns the share of a mark, from 0 to 1, that work keeps if it is `days` late.
-pub fn kept_share(policy: &LatePolicy, days: u32) -> Exact {
+pub fn fraction_after_penalty(policy: &LatePolicy, days: u32) -> Exact {
     let charged_days = days.saturating_sub(policy.free_days);
     if charged_days > policy.max_days {
         return Exact::ZERO;
@@ -60,8 +57,8 @@ pub fn kept_share(policy: &LatePolicy, days: u32) -> Exact {
 
     let lost_percent = Exact::decimal(policy.percent_per_day).times(&charged_days.into());
     let floor = Exact::decimal(policy.floor);
-    let kept_percent = Exact::full().less(&lost_percent).max(floor);
-    kept_percent.over(&Exact::full())
+    let kept_percent = Exact::hundred().saturating_sub(&lost_percent).max(floor);
+    kept_percent.over(&Exact::hundred())
 }
 
 /// Returns the number of calendar days in `zone` from `due` to `submitted_at`, rounded up. A day
@@ -98,7 +95,12 @@ mod tests {
         ] {
             let mut rules = CourseRules::default();
             rules.late.due = due.parse().ok();
-            let late = assess(&rules, &id, &Exact::full(), submitted_at.parse().unwrap());
+            let late = assess(
+                &rules,
+                &id,
+                &Exact::hundred(),
+                submitted_at.parse().unwrap(),
+            );
             assert_eq!(late.map_or(0, |late| late.days), days, "{submitted_at}");
         }
     }

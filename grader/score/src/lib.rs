@@ -51,8 +51,8 @@ mod withhold;
 
 pub use adjust::adjust;
 pub use card::score;
-pub use criteria::shares;
-pub use late::kept_share;
+pub use criteria::rounded_check_points;
+pub use late::fraction_after_penalty;
 pub use withhold::{before_due, without_hidden};
 
 #[cfg(test)]

@@ -120,7 +120,7 @@ fn late_days_match_the_model_around_clock_changes() {
             let late = late::assess(
                 &rules,
                 &exercise_id("ex00"),
-                &Exact::full(),
+                &Exact::hundred(),
                 time(submitted),
             );
             assert_eq!(

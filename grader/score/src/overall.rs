@@ -32,7 +32,7 @@ pub(crate) fn mean(exercises: &[ExerciseScore], rules: &CourseRules) -> Mean {
 fn limit_bonus(mean: Exact, rules: &CourseRules) -> Exact {
     match rules.bonus_limit {
         BonusLimit::None => mean,
-        BonusLimit::Exercise | BonusLimit::Mark => mean.min(Exact::full()),
+        BonusLimit::Exercise | BonusLimit::Mark => mean.min(Exact::hundred()),
     }
 }
 

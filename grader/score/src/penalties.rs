@@ -20,10 +20,10 @@ pub(crate) fn list_findings(results: &RunResults, prices: &Penalties) -> Vec<Fin
     findings.sort_by(|a, b| (&a.file, a.line, a).cmp(&(&b.file, b.line, b)));
     findings.dedup();
 
-    // `MISPLACED_ENTRY` warns that another copy of a file was not graded. If every check passes,
-    // the right copy was evidently graded, so the warning is dropped.
+    // If every check passes, the right copy of each file was evidently graded, so the warning about
+    // another copy is dropped.
     if let RunResults::Graded { checks, .. } = results
-        && checks.iter().all(|check| check.verdict.earns())
+        && checks.iter().all(|check| check.verdict.is_pass())
     {
         findings.retain(|finding| finding.rule != MISPLACED_ENTRY);
     }

@@ -220,7 +220,7 @@ proptest! {
             let verdict_of = |other: &_| if other == id { verdict.unwrap_or(Verdict::NotRun) } else { Verdict::Passed };
             let mut earned = Exact::ZERO;
             for criterion in subject.rubric.criteria() {
-                earned = earned.plus(&super::criteria::mark(criterion, None, verdict_of, &Default::default()).earned);
+                earned = earned.plus(&super::criteria::score(criterion, None, verdict_of, &Default::default()).earned);
             }
             let caps = critical.checks.contains(id) && verdict != Some(Verdict::Passed);
             let expected = if caps { earned.clone().min(critical.cap.into()) } else { earned.clone() };
@@ -309,7 +309,7 @@ proptest! {
         let late = exercise.late.as_ref().map_or(Points::ZERO, |late| late.lost);
         prop_assert!(exercise.cap.as_ref().is_none_or(|cap| is_near(cap.uncapped, earned, exercise.criteria.len()) && cap.limit <= cap.uncapped));
         let earned = exercise.cap.as_ref().map_or(earned, |cap| cap.limit);
-        prop_assert!(is_near(earned.less(lost), exercise.percentage.plus(late), exercise.criteria.len()));
+        prop_assert!(is_near(earned.saturating_sub(lost), exercise.percentage.plus(late), exercise.criteria.len()));
     }
 
     #[test]

@@ -31,7 +31,7 @@ pub(crate) fn count_by_requirement(
         for check in checks {
             if check.requirements.contains(&requirement.id) {
                 total += 1;
-                passed += u32::from(check.verdict.earns());
+                passed += u32::from(check.verdict.is_pass());
                 compiles &= check.verdict != Verdict::NotCompiled;
             }
         }
@@ -50,19 +50,17 @@ pub(crate) fn count_by_requirement(
             passed == total
         };
 
-        // A `Text` has one wording for each language. `base` is the English wording if there is
-        // one, and `unwrapped` joins lines that were wrapped in the source file.
         let text = Text::from_fn(|language| requirement.summary(language));
         let hint = match &requirement.hint {
-            Some(hint) if !is_met => hint.unwrapped(),
+            Some(hint) if !is_met => hint.with_joined_lines(),
             _ => Text::default(),
         };
         scores.push(RequirementScore {
             id: requirement.id.clone(),
-            text: text.base().to_owned(),
+            text: text.default_wording().to_owned(),
             text_translations: text.translations(),
             only_lists_api,
-            hint: hint.base().to_owned(),
+            hint: hint.default_wording().to_owned(),
             hint_translations: hint.translations(),
             concepts: requirement.concepts.clone(),
             passed,
@@ -87,10 +85,10 @@ pub(crate) fn list_invariants(exercise: &Exercise, checks: &[CheckScore]) -> Vec
             continue;
         }
 
-        let text = invariant.text.unwrapped();
+        let text = invariant.text.with_joined_lines();
         scores.push(InvariantScore {
             id: invariant.id.clone(),
-            text: text.base().to_owned(),
+            text: text.default_wording().to_owned(),
             text_translations: text.translations(),
             checks: open,
         });
@@ -140,7 +138,7 @@ fn empty_score(id: &str, known: &Concepts) -> ConceptScore {
         return ConceptScore::default();
     };
     ConceptScore {
-        title: concept.title.base().to_owned(),
+        title: concept.title.default_wording().to_owned(),
         title_translations: concept.title.translations(),
         ..ConceptScore::default()
     }

@@ -33,7 +33,7 @@ pub(crate) fn move_to_cheapest(
     // The other failed checks stay failed, whichever test is charged.
     let mut failed = Vec::new();
     for (index, check) in checks.iter().enumerate() {
-        if index != stand_in && !check.verdict.earns() {
+        if index != stand_in && !check.verdict.is_pass() {
             failed.push(&check.id);
         }
     }
@@ -73,8 +73,7 @@ pub(crate) fn move_to_cheapest(
     checks[cheapest].verdict = verdict;
     checks[cheapest].detail = detail;
 
-    // `command` is the cargo command by which a student reproduces a failure. It is removed,
-    // because the command for one test may not build the program that has the error.
+    // The cargo command for one test may not build the program that has the error.
     checks[stand_in].command = None;
 }
 

@@ -56,17 +56,15 @@ fn sum_at_level(
     let mut earned = Exact::ZERO;
     let mut possible = Exact::ZERO;
     for criterion in rubric.criteria() {
-        // `earns(id)` says whether a check gets its points, and `share` sums the points of the
-        // checks that a closure selects.
-        let earns = criteria::earns(criterion, &verdict_of);
+        let earns_points = criteria::earning_rule(criterion, &verdict_of);
         // A criterion that deducts per finding has only lints, which are all decided outside.
         let points = if criterion.per_finding.is_some() && trust == Trust::Outside {
-            criteria::mark(criterion, None, &verdict_of, findings).earned
+            criteria::score(criterion, None, &verdict_of, findings).earned
         } else {
-            criteria::share(criterion, |id| has_level(id) && earns(id))
+            criteria::points_of(criterion, |id| has_level(id) && earns_points(id))
         };
         earned = earned.plus(&points);
-        possible = possible.plus(&criteria::share(criterion, has_level));
+        possible = possible.plus(&criteria::points_of(criterion, has_level));
     }
 
     Score {

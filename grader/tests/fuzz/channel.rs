@@ -40,14 +40,14 @@ fn hidden(stdout: Vec<u8>) -> Result<Vec<CheckRecord>, JudgeError> {
         judge_scratch: Path::new("/"),
         limits: Limits::trusted(),
         network: Network::None,
-        children: false,
+        starts_programs: false,
         may_signal_itself: false,
         env: &[],
         seed: 0,
         shrinks: true,
         keeps_files: false,
     };
-    let runs = checking.hidden(&["a", "b"])?;
+    let runs = checking.run_hidden(&["a", "b"], None)?;
     Ok(runs.into_iter().map(|run| run.record).collect())
 }
 

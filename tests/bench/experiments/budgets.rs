@@ -182,7 +182,7 @@ fn describe_fault(records: &[CheckRecord], must_pass: bool) -> Option<String> {
         let is_wrong = match record.verdict {
             Verdict::Inconclusive => false,
             Verdict::NotCompiled => true,
-            verdict => verdict.earns() != must_pass,
+            verdict => verdict.is_pass() != must_pass,
         };
         if is_wrong {
             wrong.push(record.verdict);

@@ -228,7 +228,7 @@ fn judge(package: &Package, rules: &CourseRules, kind: Kind, results: &RunResult
     if let Some(cap) = score.cap {
         message += &format!(", capped by `{}`", cap.checks[0]);
     }
-    let failed = checks.iter().filter(|check| !check.verdict.earns());
+    let failed = checks.iter().filter(|check| !check.verdict.is_pass());
     let failed_ids: Vec<String> = failed.map(|check| check.id.to_string()).collect();
     vec![format!("{message}; failed: {}", failed_ids.join(", "))]
 }

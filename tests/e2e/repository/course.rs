@@ -48,7 +48,11 @@ fn the_manual_and_the_statements_have_the_current_completions() {
             continue;
         };
 
-        let wording = format!("{}{}", completion.text.base(), completion.declarations);
+        let wording = format!(
+            "{}{}",
+            completion.text.default_wording(),
+            completion.declarations
+        );
         let is_current = page.contains(&without_layout(&wording));
         assert!(is_current, "copy the completion of {id} to docs/errata.md");
 

@@ -410,7 +410,7 @@ impl Failures {
 
                 // `earns` says whether a verdict earns the test's points, that is, whether the test
                 // passed.
-                let has_same_outcome = new_run.verdict.earns() == first_run.verdict.earns();
+                let has_same_outcome = new_run.verdict.is_pass() == first_run.verdict.is_pass();
                 if has_same_outcome || new_run.verdict == Verdict::NotRun {
                     continue;
                 }
@@ -418,7 +418,7 @@ impl Failures {
                 // The test is flaky, and needs no further repetition. Keep whichever of its two
                 // runs failed.
                 first_runs.remove(&new_run.id);
-                if new_run.verdict.earns() {
+                if new_run.verdict.is_pass() {
                     flaky.push(first_run.clone());
                 } else {
                     flaky.push(new_run);
@@ -440,7 +440,7 @@ impl Failures {
             // Waiting is cheaper than computing, so a test may take ten times as much wall time.
             let is_quick = check.cpu_ms.max(check.wall_ms / 10.0) < MAX_REPEATED_CPU_MS;
             let has_passed_before =
-                check.verdict.earns() && !self.repeated.insert(check.id.clone());
+                check.verdict.is_pass() && !self.repeated.insert(check.id.clone());
 
             if has_finished && is_quick && !has_passed_before {
                 chosen.insert(check.id.clone(), check);
@@ -456,7 +456,7 @@ impl Failures {
 fn failed_checks(checks: &[CheckRecord]) -> Vec<&CheckRecord> {
     let (not_run, failed): (Vec<_>, Vec<_>) = checks
         .iter()
-        .filter(|check| !check.verdict.earns())
+        .filter(|check| !check.verdict.is_pass())
         .partition(|check| check.verdict == Verdict::NotRun);
     if failed.is_empty() { not_run } else { failed }
 }

@@ -126,7 +126,7 @@ impl<'a> Search<'a> {
         let mut limits = Needs::from_iter(first_limit);
         loop {
             let check = self.run(id, &union(&limits, &all_permissions)).await?;
-            if check.verdict.earns() {
+            if check.verdict.is_pass() {
                 break;
             }
             let Some(limit) = self.settings.next_limit(&check, &limits) else {
@@ -155,7 +155,7 @@ impl<'a> Search<'a> {
     }
 
     async fn passes(&self, id: &CheckId, needs: &Needs) -> Result<bool, AdoptError> {
-        Ok(self.run(id, needs).await?.verdict.earns())
+        Ok(self.run(id, needs).await?.verdict.is_pass())
     }
 
     /// Runs the test `id` once, with the permissions and higher limits in `needs` added to the

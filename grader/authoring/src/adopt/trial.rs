@@ -281,7 +281,7 @@ async fn grade_starter(
 
     match results {
         RunResults::Graded { checks, .. } => {
-            let passed = checks.into_iter().filter(|check| check.verdict.earns());
+            let passed = checks.into_iter().filter(|check| check.verdict.is_pass());
             Ok(Some(passed.map(|check| check.id).collect()))
         }
         RunResults::BuildFailed { .. } => Ok(None),
@@ -294,7 +294,10 @@ async fn grade_starter(
 }
 
 fn count_passes(checks: &[CheckRecord]) -> usize {
-    checks.iter().filter(|check| check.verdict.earns()).count()
+    checks
+        .iter()
+        .filter(|check| check.verdict.is_pass())
+        .count()
 }
 
 /// Returns the likely reason why the starter of `exercise` passes every check.

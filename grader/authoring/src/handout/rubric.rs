@@ -66,7 +66,7 @@ fn merge(id: &str, group: &[&Criterion]) -> Criterion {
             checks.insert(check.clone(), Weight::default());
         }
     }
-    let value: Exact = group.iter().map(|criterion| criterion.value()).sum();
+    let value: Exact = group.iter().map(|criterion| criterion.max_points()).sum();
 
     Criterion {
         id: id.to_owned().try_into().expect("the ID is valid"),
@@ -74,7 +74,7 @@ fn merge(id: &str, group: &[&Criterion]) -> Criterion {
         // A criterion is worth `points` times `factor`. Points are rounded, so the factor carries
         // the exact value.
         points: Points::FULL,
-        factor: value.over(&Exact::full()),
+        factor: value.over(&Exact::hundred()),
         cap: None,
         bonus: group[0].bonus,
         manual: group[0].manual,

@@ -67,7 +67,7 @@ impl Coverage {
                 }
                 Some(reason) => coverage.unchecked.push(Unchecked {
                     code: code.clone(),
-                    title: concept.title.base().to_owned(),
+                    title: concept.title.default_wording().to_owned(),
                     reason: reason.clone(),
                 }),
             }

@@ -275,7 +275,7 @@ fn check_caught_by_any(results: &RunResults, checks: &[CheckId], mistake: &str) 
 }
 
 fn may_pass(verdict: Verdict) -> bool {
-    verdict.earns() || verdict == Verdict::Inconclusive
+    verdict.is_pass() || verdict == Verdict::Inconclusive
 }
 
 /// The reason why no check ran on a mutant. Such a mutant is faulty, and does not count as caught.

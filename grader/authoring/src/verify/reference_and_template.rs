@@ -50,7 +50,7 @@ pub(super) fn warn_of_lost_points(
 
     let mut warnings = Vec::new();
     for check in &score.checks {
-        if !check.verdict.earns() {
+        if !check.verdict.is_pass() {
             let message = "the reference does not pass this lint; correct the reference, or the lint \
                 in course.toml";
             let warning = Warning::new("reference", &check.id, message);
@@ -147,7 +147,7 @@ fn describe_untested(
 
     let mut messages = Vec::new();
     for CheckRecord { id, verdict, .. } in checks {
-        if verdict.earns() && must_fail.contains(id) {
+        if verdict.is_pass() && must_fail.contains(id) {
             messages.push(format!(
                 "the template passes `{id}`, and no mutant or sample fails it; strengthen the check, or add a mutant to `{path}` with it in `caught_by`"
             ));
@@ -165,7 +165,7 @@ fn judge_passes_of_template(package: &Package, checks: &[CheckRecord]) -> Vec<St
     let mut passed = Vec::new();
     for check in checks {
         // A verdict "earns" if it gives the check's points.
-        if check.verdict.earns() {
+        if check.verdict.is_pass() {
             passed.push(check.id.to_string());
         }
     }
@@ -198,7 +198,7 @@ fn judge_passes_of_template(package: &Package, checks: &[CheckRecord]) -> Vec<St
 pub(super) fn passes_all(checks: &[CheckRecord]) -> bool {
     let mut others: Vec<&CheckRecord> = checks.iter().collect();
     others.retain(|check| check.id.kind() != CheckKind::Lint);
-    !others.is_empty() && others.iter().all(|check| check.verdict.earns())
+    !others.is_empty() && others.iter().all(|check| check.verdict.is_pass())
 }
 
 #[cfg(test)]

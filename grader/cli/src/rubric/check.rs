@@ -330,7 +330,11 @@ fn point_warnings(catalog: &Catalog) -> Vec<String> {
         for criterion in package.rubric.criteria() {
             // A check's share is the part of the criterion's points that it is worth.
             let mut worthless = Vec::new();
-            for ((check, _), share) in criterion.checks.iter().zip(score::shares(criterion)) {
+            for ((check, _), share) in criterion
+                .checks
+                .iter()
+                .zip(score::rounded_check_points(criterion))
+            {
                 if share == Points::ZERO {
                     worthless.push(check.to_string());
                 }

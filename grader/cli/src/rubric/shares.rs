@@ -42,7 +42,7 @@ pub(super) fn table(catalog: &Catalog) -> Vec<String> {
         }
 
         let manual = counted_criteria(rubric).filter(|criterion| criterion.manual);
-        shares.push(manual.map(Criterion::value).sum());
+        shares.push(manual.map(Criterion::max_points).sum());
         lines.push(row(id.as_str(), shares.iter().map(show_share).collect()));
     }
     lines
@@ -79,7 +79,7 @@ fn points_of(rubric: &Rubric, selected: impl Fn(&CheckId) -> bool) -> Exact {
         let selected_weight = criterion.weight(&selected);
         let whole_weight = criterion.weight(|_| true);
         let share = selected_weight.over(&whole_weight);
-        total = total.plus(&criterion.value().times(&share));
+        total = total.plus(&criterion.max_points().times(&share));
     }
     total
 }

@@ -43,7 +43,7 @@ impl ManualCriterion {
                     name: format!("{exercise}/{}", criterion.id),
                     exercise: exercise.clone(),
                     id: criterion.id.clone(),
-                    title: criterion.title.base().to_owned(),
+                    title: criterion.title.default_wording().to_owned(),
                     maximum: criterion.points,
                     is_undisclosed: criterion.visibility != Visibility::Public,
                     note: criterion.note.clone(),

@@ -90,7 +90,7 @@ impl Class {
                 Some(RunResults::BuildFailed { findings, .. }) => findings,
                 // One of several programs lacks the crate.
                 Some(RunResults::Graded { checks, findings })
-                    if checks.iter().any(|it| !it.verdict.earns()) =>
+                    if checks.iter().any(|it| !it.verdict.is_pass()) =>
                 {
                     findings
                 }

@@ -148,8 +148,8 @@ impl Graded {
 
     /// Returns the percentage of a mark that remains after the late deduction for `days_late` days.
     fn kept_percent(&self, days_late: u32) -> Points {
-        score::kept_share(&self.rules.late, days_late)
-            .times(&Exact::full())
+        score::fraction_after_penalty(&self.rules.late, days_late)
+            .times(&Exact::hundred())
             .round()
     }
 

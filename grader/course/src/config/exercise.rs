@@ -169,9 +169,12 @@ fn validate_requirements(requirements: &[Requirement], source: &mut Source<'_>) 
 
         // A text must be one line. `unwrapped` first joins the lines of a text that the author has
         // wrapped.
-        source.require_text(&format!("{path}.text"), &requirement.text.unwrapped());
+        source.require_text(
+            &format!("{path}.text"),
+            &requirement.text.with_joined_lines(),
+        );
         if let Some(hint) = &requirement.hint {
-            source.require_text(&format!("{path}.hint"), &hint.unwrapped());
+            source.require_text(&format!("{path}.hint"), &hint.with_joined_lines());
         }
 
         source.require_unique(&format!("{path}.concepts.*"), &requirement.concepts);
@@ -210,7 +213,7 @@ fn validate_invariants(exercise: &Exercise, source: &mut Source<'_>) {
 
         // A text must be one line. `unwrapped` first joins the lines of a text that the author has
         // wrapped.
-        source.require_text(&format!("{path}.text"), &invariant.text.unwrapped());
+        source.require_text(&format!("{path}.text"), &invariant.text.with_joined_lines());
 
         source.require_unique(&format!("{path}.checks.*"), &invariant.checks);
         if invariant.checks.is_empty() {

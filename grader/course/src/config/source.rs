@@ -167,7 +167,10 @@ impl Source<'_> {
 
     /// Requires `text` and each of its translations to be a single line that is not blank.
     pub(crate) fn require_text(&mut self, path: &str, text: &Text) {
-        self.require_line(&format!("{path}.{}", Language::English), text.base());
+        self.require_line(
+            &format!("{path}.{}", Language::English),
+            text.default_wording(),
+        );
         for (language, translation) in text.translations() {
             self.require_line(&format!("{path}.{language}"), &translation);
         }

@@ -67,7 +67,7 @@ impl Grader {
     ///
     /// `outcome` is the result of loading the exercise's files, and is `None` if the exercise was
     /// not submitted.
-    pub(super) async fn cached_or<'a, F: Future<Output = Result<RunResults, RunError>>>(
+    pub(super) async fn load_or_run<'a, F: Future<Output = Result<RunResults, RunError>>>(
         &self,
         package: &'a Package,
         outcome: Option<&LoadOutcome>,

@@ -59,7 +59,7 @@ impl Grader {
     ) -> Result<bool, RunError> {
         // An undecided check counts as passed, since it already makes the mark provisional.
         let may_pass = |record: &&CheckRecord| {
-            record.verdict.earns() || record.verdict == Verdict::Inconclusive
+            record.verdict.is_pass() || record.verdict == Verdict::Inconclusive
         };
         let functional = records.iter().filter(|record| is_functional(&record.id));
         let (passed, failed): (Vec<_>, Vec<_>) = functional.partition(may_pass);
@@ -144,6 +144,6 @@ fn passes(results: RunResults) -> BTreeSet<CheckId> {
     let RunResults::Graded { checks, .. } = results else {
         return BTreeSet::new();
     };
-    let passed = checks.into_iter().filter(|check| check.verdict.earns());
+    let passed = checks.into_iter().filter(|check| check.verdict.is_pass());
     passed.map(|check| check.id).collect()
 }

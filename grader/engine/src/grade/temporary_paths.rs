@@ -19,7 +19,7 @@ pub(super) fn remove(results: &mut RunResults, scratch: &Path) {
     };
 
     remove_from(findings, scratch);
-    for check in checks.iter_mut().filter(|check| !check.verdict.earns()) {
+    for check in checks.iter_mut().filter(|check| !check.verdict.is_pass()) {
         // This field is not serialised.
         let was_refused_a_thread = check.was_refused_a_thread;
         remove_from(check, scratch);

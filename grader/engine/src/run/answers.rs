@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use super::job::{CheckJob, check_job};
+use super::job::{CheckJob, run_in_slot};
 use super::public::is_same_output;
 use super::{RunError, RunOptions};
 use moulinette_compile::context::Context;
@@ -75,7 +75,7 @@ async fn run_repeatedly(
             seed,
             ..RunOptions::default()
         };
-        check_job(context, &programs, &options, move |job| run_once(job, &ids)).await
+        run_in_slot(context, &programs, &options, move |job| run_once(job, &ids)).await
     };
 
     // Keep the answers of the first run that every further run confirms.

@@ -185,7 +185,7 @@ fn has_evidence(
             !hit_wall_limit && conditions.has_exact_cpu_clock
         }
         // A stack overflow counts if the host grants as much memory and stack as the exercise
-        // allows. A cargo test (`Spec`) that exits with status 0, 1 or 2 counts too, because the
+        // allows. A cargo test that exits with status 0, 1 or 2 counts too, because the
         // loader and Rust's runtime use other statuses when they fail.
         (Verdict::Crashed, _) => {
             let has_overflowed =

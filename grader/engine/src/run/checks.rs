@@ -34,7 +34,7 @@ pub struct Checking<'a> {
     /// The runner's network access.
     pub network: Network,
     /// Whether the runner may start programs.
-    pub children: bool,
+    pub starts_programs: bool,
     /// Whether the runner is able to send a signal to itself. If so, a signal that ends the runner
     /// does not count as trouble on the host.
     pub may_signal_itself: bool,
@@ -54,7 +54,7 @@ impl Checking<'_> {
     pub(super) fn conditions(&self) -> Conditions {
         Conditions {
             limits: self.limits,
-            starts_programs: self.children,
+            starts_programs: self.starts_programs,
             may_signal_itself: self.may_signal_itself,
             has_exact_cpu_clock: isolation::has_exact_cpu_clock(self.sandbox),
         }
@@ -70,7 +70,7 @@ impl Checking<'_> {
             Profile::Run,
         );
         job.network = self.network;
-        job.children = self.children;
+        job.allows_children = self.starts_programs;
         job.env = self.env.to_vec();
         self.sandbox.launcher(&job)
     }

@@ -131,7 +131,7 @@ fn start(context: &Context, control: &Executable) -> Result<(), RunError> {
         Profile::Run,
     );
     job.network = exercise.network;
-    job.children = exercise.starts_programs();
+    job.allows_children = exercise.starts_programs();
     job.channel = Some(GREETING.to_vec());
     let outcome = sandbox.run(&job)?;
     require_pass(context, &outcome, &outcome.channel)?;

@@ -15,71 +15,76 @@ use moulinette_model::run_results::CheckRecord;
 
 impl Checking<'_> {
     /// Runs the hidden checks `names` in one judge process, and returns their results in order.
+    /// The checks call only the `allowed_operations`, or any operation if that is `None`.
     ///
     /// # Errors
     ///
     /// Fails if the judge cannot run or does not report every check.
-    pub fn hidden(&self, names: &[&str]) -> Result<Vec<CheckRun>, JudgeError> {
-        self.hidden_with(names, None)
-    }
-
-    /// Like [`Self::hidden`], but the checks call only the given `operations`, if any are given.
-    pub(super) fn hidden_with(
+    pub fn run_hidden(
         &self,
         names: &[&str],
-        operations: Option<Vec<String>>,
+        allowed_operations: Option<&[String]>,
     ) -> Result<Vec<CheckRun>, JudgeError> {
         if names.is_empty() {
             return Ok(Vec::new());
         }
 
-        // The judge uses this command to start the submission in the sandbox.
-        let launcher = self.script_launcher()?;
-
-        // The judge empties the folder that it meters, so let it meter its own instead.
-        let metered = if self.keeps_files {
-            self.judge_scratch
-        } else {
-            self.scratch
-        };
-        let request = Request::Check {
-            launcher: judging::for_judge(&launcher, metered, &self.limits)?,
-            checks: names.iter().map(|name| (*name).to_owned()).collect(),
-            operations: operations.clone(),
-            seed: self.seed,
-            shrinks: self.shrinks,
-            timeouts: timeouts(&self.limits),
-        };
-
-        match judging::run(
+        let request = self.check_request(names, allowed_operations)?;
+        let judge = self.kit.judge();
+        let error = match judging::run(
             self.sandbox,
-            self.kit.judge(),
+            judge,
             self.judge_scratch,
             &request,
             &self.limits,
         ) {
-            // Convert the events that the judge has printed to one result for each check.
-            Ok(judged) => self.hidden_runs(names, judged),
-            Err(error) => {
-                let crashes =
-                    judging::blame_submission(error, self.sandbox, self.children, ids(names))?;
-                if names.len() == 1 {
-                    return Ok(crashes);
-                }
+            Ok(judged) => return self.to_check_runs(names, judged),
+            Err(error) => error,
+        };
 
-                // The submission may have killed the judge, which costs only the check at fault.
-                let mut check_runs = Vec::new();
-                for name in names {
-                    check_runs.extend(self.hidden_with(&[name], operations.clone())?);
-                }
-                Ok(check_runs)
-            }
+        let crashes =
+            judging::blame_submission(error, self.sandbox, self.starts_programs, ids(names))?;
+        if names.len() == 1 {
+            return Ok(crashes);
         }
+
+        // The submission may have killed the judge. Give each check a judge of its own, so that
+        // only the check at fault fails.
+        let mut check_runs = Vec::new();
+        for name in names {
+            check_runs.extend(self.run_hidden(&[name], allowed_operations)?);
+        }
+        Ok(check_runs)
+    }
+
+    /// Returns the request that makes a judge run the hidden checks `names`.
+    fn check_request(
+        &self,
+        names: &[&str],
+        allowed_operations: Option<&[String]>,
+    ) -> Result<Request, JudgeError> {
+        let launcher = self.script_launcher()?;
+
+        // The judge empties the folder whose size it limits. If the submission's files must stay,
+        // the judge gets its own folder instead.
+        let limited_folder = if self.keeps_files {
+            self.judge_scratch
+        } else {
+            self.scratch
+        };
+        Ok(Request::Check {
+            launcher: judging::for_judge(&launcher, limited_folder, &self.limits)?,
+            checks: names.iter().map(|name| (*name).to_owned()).collect(),
+            operations: allowed_operations.map(<[String]>::to_vec),
+            seed: self.seed,
+            shrinks: self.shrinks,
+            timeouts: timeouts(&self.limits),
+        })
     }
 
     /// Converts the events that a judge has printed to the results of the hidden checks `names`.
     /// Fails unless the judge has reported exactly these checks, in order.
-    pub(super) fn hidden_runs(
+    pub(super) fn to_check_runs(
         &self,
         names: &[&str],
         judged: Judged,
@@ -139,8 +144,8 @@ fn to_check_run(
         ..record(CheckId::new(CheckKind::Hidden, name), verdict, &detail)
     };
 
-    // The crashes and hangs in `unreproduced` did not recur when the judge repeated their scripts.
-    // Unless the host is known to have caused them, the check cannot count as passed.
+    // Unless the host is known to have caused a crash or hang that did not recur, the check cannot
+    // count as passed.
     for termination in unreproduced {
         let cause = conditions.cause_of_termination(termination);
         record.repetitions.push(Repetition {

@@ -21,7 +21,7 @@ pub(super) struct CheckJob<'a> {
 }
 
 /// Waits for a job slot, and then calls `work`, which runs checks on the submission's `programs`.
-pub(super) async fn check_job<T: Send + 'static>(
+pub(super) async fn run_in_slot<T: Send + 'static>(
     context: &Context,
     programs: &Programs,
     options: &RunOptions,
@@ -75,7 +75,7 @@ impl CheckJob<'_> {
     pub(super) fn hidden(&self, ids: &[CheckId]) -> Result<Vec<CheckRecord>, RunError> {
         self.settle(ids, |checking, ids| {
             let names: Vec<_> = ids.iter().map(CheckId::name).collect();
-            let check_runs = checking.hidden(&names);
+            let check_runs = checking.run_hidden(&names, None);
             check_runs.map_err(|error| RunError::of_judge(error, self.context))
         })
     }
@@ -87,7 +87,7 @@ impl CheckJob<'_> {
         operations: &[String],
     ) -> Result<CheckRecord, RunError> {
         let mut records = self.settle(std::slice::from_ref(id), |checking, _| {
-            let check_runs = checking.hidden_with(&[id.name()], Some(operations.to_vec()));
+            let check_runs = checking.run_hidden(&[id.name()], Some(operations));
             check_runs.map_err(|error| RunError::of_judge(error, self.context))
         })?;
         Ok(records.remove(0))
@@ -123,7 +123,7 @@ impl CheckJob<'_> {
                 limits: exercise.limits.limits(),
                 may_signal_itself: isolation::may_signal_itself(context.sandbox(), exercise),
                 network: exercise.network,
-                children: exercise.starts_programs(),
+                starts_programs: exercise.starts_programs(),
                 env: &options.env,
                 seed: options.seed,
                 shrinks: options.shrink,

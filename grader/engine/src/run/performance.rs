@@ -45,11 +45,9 @@ pub(super) fn measure(
 ) -> Result<Vec<CheckRecord>, RunError> {
     let baseline = prebuilt::baseline(context)?;
 
-    // `settle` calls the closure with the budgets that still need a run, `pending`. Each call gets
-    // new folders.
-    repeat::settle(context, ids, |pending| {
+    repeat::settle(context, ids, |unsettled| {
         let mut budgets = context.package.exercise.budgets.clone();
-        budgets.retain(|budget| pending.iter().any(|id| id.name() == budget.id));
+        budgets.retain(|budget| unsettled.iter().any(|id| id.name() == budget.id));
 
         let workdir = context.workdir()?;
         let measuring = Measuring {
@@ -104,11 +102,10 @@ impl Measuring<'_> {
                 continue;
             }
 
-            // The judge answers in the order of the request. Its measurement lacks the unit and the
-            // limit, which `add_limit` fills in.
+            // The judge answers in the order of the request.
             match measured.next() {
                 Some(mut check_run) if check_run.record.id == id => {
-                    add_limit(&mut check_run.record, budget, self.limit(budget));
+                    set_unit_and_limit(&mut check_run.record, budget, self.limit(budget));
                     check_runs.push(check_run);
                 }
                 _ => return Err(JudgeError::Incomplete(self.context.kit.judge().to_owned())),
@@ -154,8 +151,6 @@ impl Measuring<'_> {
         let judge = self.context.kit.judge();
         match judging::run(sandbox, judge, &self.judge_scratch, &request, &limits) {
             Ok(Judged { events, outcome }) => {
-                // `conditions` has the facts that decide whether the host may have caused a
-                // failure.
                 let conditions = Conditions::of(exercise, sandbox);
                 let convert = |event| to_check_run(event, &outcome, conditions, self.own_files);
                 Ok(events.into_iter().filter_map(convert).collect())
@@ -180,7 +175,7 @@ impl Measuring<'_> {
 
         let mut job = Job::new(bench, scratch, limits, Profile::Run);
         job.network = exercise.network;
-        job.children = exercise.starts_programs();
+        job.allows_children = exercise.starts_programs();
         job.env = env.to_vec();
         job.env
             .push(("GLIBC_TUNABLES".into(), MALLOC_TUNABLES.into()));
@@ -241,8 +236,7 @@ fn to_check_run(
         submission: point.submission,
         reference: point.reference,
     };
-    // `figures` are the measured numbers, with the confidence interval from `low` to `high`. The
-    // caller fills in the unit and the limit with `add_limit`.
+    // The caller fills in the unit and the limit.
     let measurement = figures.map(|figures| Measurement {
         unit: String::new(),
         value: figures.value,
@@ -266,7 +260,7 @@ fn to_check_run(
 
 /// Adds the budget's unit and limit, which the judge does not report, to the measurement in
 /// `record`.
-fn add_limit(record: &mut CheckRecord, budget: &Budget, limit: f64) {
+fn set_unit_and_limit(record: &mut CheckRecord, budget: &Budget, limit: f64) {
     if let Some(measurement) = &mut record.measurement {
         measurement.limit = limit;
         measurement.unit = budget.unit_name().to_owned();

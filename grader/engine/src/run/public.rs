@@ -244,11 +244,11 @@ impl Testing<'_> {
             DiskUse::HostFull | DiskUse::Within => {}
         }
 
-        // Two more results are in doubt. The test's own `#[timeout]` may have expired
-        // (`is_overdue`) only because the host is busy. And a thread that failed to start may have
-        // been refused by the host, and not by the exercise's limit.
+        // Two more results are in doubt. The test's own `#[timeout]` may have expired only because
+        // the host is busy. And a thread that failed to start may have been refused by the host,
+        // and not by the exercise's limit.
         let has_lacked_thread = check_run.has_failed() && execution.was_refused_a_thread();
-        if execution.is_overdue() || has_lacked_thread {
+        if execution.has_own_timeout_expired() || has_lacked_thread {
             check_run.doubt.get_or_insert(RepetitionCause::Unknown);
         }
         check_run
@@ -297,7 +297,7 @@ impl Testing<'_> {
         job.reads.push(program.root.clone());
         job.reads.extend(crates.programs.values().cloned());
         job.env.extend(crates.variables());
-        if job.children {
+        if job.allows_children {
             self.offer_cargo(&mut job, program);
         }
         // The crate insta compares values with snapshot files below this folder. Unlike `folder`,
@@ -336,7 +336,7 @@ impl Testing<'_> {
         let mut job = Job::new(program, folder, exercise.limits.limits(), Profile::Run);
         job.args = harness::arguments(&test.name).map(OsString::from).into();
         job.network = exercise.network;
-        job.children = exercise.starts_programs();
+        job.allows_children = exercise.starts_programs();
         job.env = self.environment(test, folder);
         job
     }

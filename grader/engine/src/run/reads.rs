@@ -11,7 +11,7 @@ use fs_err as fs;
 use inotify::{EventMask, Inotify, WatchDescriptor, WatchMask};
 
 use super::check_run::CheckRun;
-use super::job::{CheckJob, check_job};
+use super::job::{CheckJob, run_in_slot};
 use super::{RunError, RunOptions};
 use moulinette_compile::context::Context;
 use moulinette_compile::programs::Programs;
@@ -29,7 +29,7 @@ pub(crate) struct Question {
     pub(crate) files: BTreeSet<String>,
     /// The subset of `files` whose path or folder appears in the code. The tests may need these
     /// files without reading them.
-    pub(crate) named: BTreeSet<String>,
+    pub(crate) named_in_code: BTreeSet<String>,
 }
 
 /// The files on which the reference's tests were observed to depend.
@@ -52,7 +52,7 @@ pub(crate) async fn observe(
     if question.tests.is_empty() || question.files.is_empty() {
         return Ok(Reads::default());
     }
-    check_job(context, programs, options, move |job| {
+    run_in_slot(context, programs, options, move |job| {
         answer(job, &question)
     })
     .await
@@ -80,8 +80,8 @@ fn answer(job: &CheckJob<'_>, question: &Question) -> Result<Reads, RunError> {
     passed.retain(|id| !failed.contains(id));
 
     // A test may need a file without reading it, for example if it lists a folder. So rerun the
-    // tests that passed, without the unread files whose paths appear in the code (`named`).
-    let unread: Vec<&String> = question.named.difference(&watcher.read).collect();
+    // tests that passed, without the unread files whose paths appear in the code.
+    let unread: Vec<&String> = question.named_in_code.difference(&watcher.read).collect();
     let mut files = find_needed(job, &passed, &unread)?;
     files.extend(watcher.read);
     Ok(Reads {
@@ -137,14 +137,12 @@ fn passes_without(
     tests: &[CheckId],
     absent: &[&String],
 ) -> Result<bool, RunError> {
-    // `removed` saves the contents of the deleted files. A test can read two folders
-    // (`readable_copies`): the folder that it runs in, and the folder that it was compiled in.
-    let mut removed = BTreeMap::new();
+    let mut removed_contents = BTreeMap::new();
     let records = job.settle_public(tests, |testing, id| {
         for folder in testing.readable_copies(id)? {
-            remove(&folder, absent, &mut removed).map_err(RunError::Observe)?;
+            remove(&folder, absent, &mut removed_contents).map_err(RunError::Observe)?;
         }
-        removed.retain(|(folder, _), _| folder.exists());
+        removed_contents.retain(|(folder, _), _| folder.exists());
 
         // A failure is expected, so mark the result as settled, which keeps the test from being
         // repeated.
@@ -154,7 +152,7 @@ fn passes_without(
 
     // Restore the files in the folders that the tests were compiled in, which are used again. The
     // folders that the tests ran in no longer exist.
-    for ((folder, file), bytes) in removed {
+    for ((folder, file), bytes) in removed_contents {
         if folder.exists() {
             permissions::write(&folder.join(file), bytes).map_err(RunError::Observe)?;
         }

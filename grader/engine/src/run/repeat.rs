@@ -26,8 +26,7 @@ pub(super) fn settle(
     ids: &[CheckId],
     mut run: impl FnMut(&[CheckId]) -> Result<Vec<CheckRun>, RunError>,
 ) -> Result<Vec<CheckRecord>, RunError> {
-    // `retry::settle` names the checks to run by their positions in `ids`, and expects the runs in
-    // the same order.
+    // The runs must be returned in the order of `positions`.
     let run_pending = |positions: &[usize]| -> Result<_, RunError> {
         let pending: Vec<_> = positions.iter().map(|&at| ids[at].clone()).collect();
         let mut check_runs = run(&pending)?;
@@ -74,8 +73,7 @@ fn is_crowded(context: &Context) -> bool {
 fn conclude(check: Settled<CheckRun>) -> CheckRecord {
     let mut record = check.last.record;
 
-    // Each earlier run was discarded because it was in doubt. Its `run` is `None` if it was
-    // interrupted.
+    // Each earlier run was discarded because it was in doubt. An interrupted run has no record.
     let mut repetitions = Vec::new();
     for discarded in check.earlier {
         let earlier = discarded.run.map(|check_run| check_run.record);

@@ -9,7 +9,7 @@ use runner::wire::DEBUG_VARIABLE;
 use super::check_run::CheckRun;
 use super::checks::{Checking, timeouts};
 use super::error::JudgeError;
-use super::job::{CheckJob, check_job};
+use super::job::{CheckJob, run_in_slot};
 use super::judging;
 use super::{RunError, RunOptions, run_checks};
 use moulinette_compile::context::Context;
@@ -44,7 +44,7 @@ pub async fn counterexamples(
             Ok(check_runs)
         })
     };
-    check_job(context, programs, options, work).await
+    run_in_slot(context, programs, options, work).await
 }
 
 /// Runs the check `id` again and captures prints and backtraces. A public check runs its test, and
@@ -60,7 +60,6 @@ pub async fn with_output(
     script: Option<StoredScript>,
     options: &RunOptions,
 ) -> Result<Replayed, RunError> {
-    // `is_test` is true for cargo tests and cases, which need no script.
     if script.is_none() && !id.kind().is_test() {
         let record = whole_check(context, programs, id, options).await?;
         return Ok(Replayed {
@@ -69,18 +68,17 @@ pub async fn with_output(
         });
     }
 
-    // `DEBUG_VARIABLE` makes a runner write all prints and panics to standard error.
+    // Make the runner write all prints and panics to standard error.
     let mut options = options.clone();
     for name in [DEBUG_VARIABLE, "RUST_BACKTRACE"] {
         options.env.push((name.into(), "1".into()));
     }
 
-    // `check_job` waits for a job slot, and runs `work` in that slot.
     let work = move |job: &CheckJob<'_>| match script {
         Some(script) => replay_script(job, id, script),
         None => replay_public_test(job, &id),
     };
-    check_job(context, programs, &options, work).await
+    run_in_slot(context, programs, &options, work).await
 }
 
 /// Runs `script`, a stored counterexample of the hidden check `id`, on the submission and on the
@@ -98,8 +96,7 @@ fn replay_script(
     };
     let cases = [(id.clone(), script)];
 
-    // `settle` calls the closure again if the host may have caused a failure. The calls of the last
-    // run are kept. `checking` holds the submission's runner, with its limits and folders.
+    // The script runs again if the host may have caused a failure. The last run's calls are kept.
     let mut calls = Vec::new();
     let mut records = job.settle(&[id], |checking, _| {
         let workdir = context.workdir()?;
@@ -206,7 +203,7 @@ impl Checking<'_> {
         }
 
         let names: Vec<&str> = cases.iter().map(|(id, _)| id.name()).collect();
-        Ok((self.hidden_runs(&names, judged)?, calls))
+        Ok((self.to_check_runs(&names, judged)?, calls))
     }
 }
 

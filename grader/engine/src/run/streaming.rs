@@ -10,7 +10,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use futures_util::future::try_join_all;
 use tokio::sync::mpsc;
 
-use super::job::{CheckJob, check_job};
+use super::job::{CheckJob, run_in_slot};
 use super::{RunError, RunOptions};
 use moulinette_compile::context::Context;
 use moulinette_compile::programs::Programs;
@@ -50,7 +50,7 @@ impl Streaming<'_> {
             let pending = Arc::clone(&pending);
             let sender = sender.clone();
             let work = move |job: &CheckJob<'_>| pending.run_all(job, &sender);
-            jobs.push(check_job(self.context, self.programs, self.options, work));
+            jobs.push(run_in_slot(self.context, self.programs, self.options, work));
         }
         // The channel closes when the last job has dropped its sender.
         drop(sender);
@@ -77,7 +77,7 @@ impl Streaming<'_> {
     /// the judge has finished.
     async fn hidden_batch(&self, ids: Vec<CheckId>) -> Result<(), RunError> {
         let work = move |job: &CheckJob<'_>| job.hidden(&ids);
-        let records = check_job(self.context, self.programs, self.options, work).await?;
+        let records = run_in_slot(self.context, self.programs, self.options, work).await?;
         records.into_iter().for_each(self.report);
         Ok(())
     }

@@ -4,7 +4,7 @@
 //! input. Only the tests and the hidden checks show whether the measured code works. This module
 //! collects their verdicts, and [`blame`] weighs them.
 
-use super::job::{CheckJob, check_job};
+use super::job::{CheckJob, run_in_slot};
 use super::{RunError, RunOptions};
 use moulinette_compile::context::Context;
 use moulinette_compile::programs::Programs;
@@ -48,7 +48,7 @@ pub async fn require(
         for (check, reduced) in list_reduced_checks(budget, &results, programs) {
             let (id, operations) = (check.id.clone(), reduced.operations.clone());
             let work = move |job: &CheckJob<'_>| job.reduced(&id, &operations);
-            let rerun = check_job(context, programs, options, work).await?;
+            let rerun = run_in_slot(context, programs, options, work).await?;
 
             if rerun.verdict == Verdict::Inconclusive {
                 record.verdict = Verdict::Inconclusive;

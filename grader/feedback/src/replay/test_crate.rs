@@ -208,7 +208,7 @@ fn run_test(
 
     // Allow the network and child processes as in the exercise's checks.
     job.network = exercise.network;
-    job.children = exercise.starts_programs();
+    job.allows_children = exercise.starts_programs();
 
     Ok(context.sandbox().run(&job)?)
 }

@@ -36,7 +36,7 @@ impl Toolchain {
             Err(_) => Err(msg!(
                 "reason-no-tool",
                 tool = tool.name(),
-                rustc = self.trusted.display().to_string(),
+                rustc = self.trusted_rustc.display().to_string(),
                 command = self.install_command(tool)
             )),
         }
@@ -49,7 +49,7 @@ impl Toolchain {
 
     /// Runs `tool` with the single argument `question`, and returns its output. The output is cached.
     fn ask_tool(&self, tool: Tool, question: &str) -> Result<String, ToolchainError> {
-        let program = self.trusted.with_file_name(program_name(tool));
+        let program = self.trusted_rustc.with_file_name(program_name(tool));
         let key = Key::of_compiler(question, &program);
         ProbeCache::new(&self.cache).get(key, || ask(program.as_os_str(), &[question]))
     }
@@ -59,7 +59,11 @@ impl Toolchain {
         let mut command = format!("rustup component add {}", tool.name());
 
         // With rustup, the compiler is `toolchains/NAME/bin/rustc`.
-        let sysroot = self.trusted.ancestors().nth(2).unwrap_or(Path::new("/"));
+        let sysroot = self
+            .trusted_rustc
+            .ancestors()
+            .nth(2)
+            .unwrap_or(Path::new("/"));
         if let Some(folder) = sysroot.parent()
             && folder.ends_with("toolchains")
             && let Some(name) = sysroot.file_name()

@@ -118,8 +118,6 @@ where
         .min_by_key(|index| history[*index].returned_at)
         .unwrap_or_default();
 
-    // `contrast_with_state` returns the last state and the result of an operation as text, each
-    // shortened to `width` characters around the place where they differ.
     let last_state = format!("{state:?}");
     let contrast_with_state = |index: usize, width| {
         let result = format!("{:?}", history[index].returned);
@@ -127,8 +125,7 @@ where
     };
 
     // An operation can come next only if it was called before `first_to_return` returned. Mark the
-    // operation as impossible if the model rejects its result in the last state, so that
-    // `state.step` returns `None`.
+    // operation as impossible if the model rejects its result in the last state.
     for index in remaining {
         let recorded = &history[index];
         let could_be_next = recorded.called_at <= history[first_to_return].returned_at;

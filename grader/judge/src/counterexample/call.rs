@@ -30,8 +30,7 @@ impl<'a> Call<'a> {
         let mut texts = Vec::new();
         let mut numbers = Vec::new();
 
-        // `text_start` is the byte offset at which the text after the previous number begins.
-        let mut text_start = 0;
+        let mut previous_number_end = 0;
         let mut position = 0;
         let mut in_string = false;
 
@@ -41,9 +40,9 @@ impl<'a> Call<'a> {
                     let end = end_of_digits(bytes, position);
                     let is_separate = in_string || !is_in_word(bytes, position, end);
                     if is_separate && let Some(number) = parse_number(&call[position..end]) {
-                        texts.push(&call[text_start..position]);
+                        texts.push(&call[previous_number_end..position]);
                         numbers.push(number);
-                        text_start = end;
+                        previous_number_end = end;
                     }
                     position = end;
                 }
@@ -57,7 +56,7 @@ impl<'a> Call<'a> {
             }
         }
 
-        texts.push(&call[text_start..]);
+        texts.push(&call[previous_number_end..]);
         Self { texts, numbers }
     }
 
@@ -80,9 +79,7 @@ impl<'a> Call<'a> {
         // The call alternates between texts and numbers, and begins and ends with a text.
         let mut code = self.texts[0].to_owned();
 
-        // This is `Some` while `code` ends inside a string literal that has placeholders. It holds
-        // the position of the opening quote, and the arguments that `format!` will need.
-        let mut open_format: Option<FormatString> = None;
+        let mut unclosed_format_string: Option<FormatString> = None;
 
         for (index, &increment) in increments.iter().enumerate() {
             // Express the number as `value_at_zero + increment * i`, in its simplest form.
@@ -94,11 +91,11 @@ impl<'a> Call<'a> {
             if increment != 0
                 && let Some(quote) = find_open_string(&code)
             {
-                if open_format.is_none() {
+                if unclosed_format_string.is_none() {
                     let start_of_string = code.split_off(quote);
                     code += &escape_braces(&start_of_string);
                 }
-                let format = open_format.get_or_insert(FormatString {
+                let format = unclosed_format_string.get_or_insert(FormatString {
                     start: quote,
                     arguments: String::new(),
                 });
@@ -116,13 +113,13 @@ impl<'a> Call<'a> {
             // placeholders, wrap that literal and its arguments in `&format!(...)`.
             let following = self.texts[index + 1];
             if let Some(&closing_quote) = find_quotes(following).first()
-                && let Some(format) = open_format.take()
+                && let Some(format) = unclosed_format_string.take()
             {
                 let (end_of_string, rest) = following.split_at(closing_quote + 1);
                 code.insert_str(format.start, "&format!(");
                 code += &escape_braces(end_of_string);
                 code += &format!("{}){rest}", format.arguments);
-            } else if open_format.is_some() {
+            } else if unclosed_format_string.is_some() {
                 code += &escape_braces(following);
             } else {
                 code += following;

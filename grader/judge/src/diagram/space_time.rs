@@ -27,8 +27,7 @@ pub(crate) fn record<L: Protocol>(
     transcript: &Transcript<L::Response>,
     failed: usize,
 ) -> Option<Diagram> {
-    // `gave_up` means that the driver waited in vain for a result of the submission. A repetition
-    // would wait just as long, so no diagram is made.
+    // A repetition would wait in vain for just as long, so no diagram is made.
     if transcript.gave_up {
         return None;
     }
@@ -80,8 +79,8 @@ pub(crate) fn from_trace(calls: &[String], trace: &Trace) -> Option<Diagram> {
         return None;
     }
 
-    // The trace is untrusted. `convert` collects the IDs of sent messages in `sent_ids`, and drops
-    // an event that reuses an ID or refers to an unknown ID.
+    // The trace is untrusted, so an event that reuses a message's ID or refers to an unknown ID is
+    // dropped.
     let mut sent_ids = HashSet::new();
     let mut steps = Vec::new();
     for (index, call) in calls.iter().enumerate() {
@@ -89,7 +88,7 @@ pub(crate) fn from_trace(calls: &[String], trace: &Trace) -> Option<Diagram> {
         let traced = trace.get(index).map(Vec::as_slice).unwrap_or_default();
         let events = traced
             .iter()
-            .filter_map(|event| convert(event, &names, &mut sent_ids))
+            .filter_map(|event| convert_if_valid(event, &names, &mut sent_ids))
             .collect();
         steps.push(Step {
             number: index + 1,
@@ -138,7 +137,11 @@ fn nodes_of(event: &Traced) -> Vec<&String> {
 ///
 /// `sent_ids` collects the IDs of the messages sent so far. Returns `None` for an event that sends
 /// a message under a used ID, or that delivers or loses a message that was never sent.
-fn convert(event: &Traced, names: &[&String], sent_ids: &mut HashSet<u32>) -> Option<Event> {
+fn convert_if_valid(
+    event: &Traced,
+    names: &[&String],
+    sent_ids: &mut HashSet<u32>,
+) -> Option<Event> {
     let has_valid_id = match event {
         Traced::Send(id, ..) => sent_ids.insert(id.0),
         Traced::Deliver(id) | Traced::Lose(id) => sent_ids.contains(&id.0),

@@ -49,8 +49,7 @@ fn select_lasting(omitted: Vec<Event>, kept: &[Step]) -> Vec<Event> {
         }
     }
 
-    // Going backwards, the first event of each kind is the one that is still in effect. `insert`
-    // returns true only for that first event of a node.
+    // Going backwards, the first event of each kind is the one that is still in effect.
     let mut nodes_with_state = HashSet::new();
     let mut nodes_with_status = HashSet::new();
     let mut has_network_event = false;

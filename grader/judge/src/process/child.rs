@@ -60,8 +60,7 @@ impl Process {
         mode: &str,
         full_timeouts: Timeouts,
     ) -> Result<Self, StartError> {
-        // If the runner has a disk limit, `folder` measures the files that the runner writes.
-        let folder = launcher.use_folder();
+        let folder = launcher.track_disk_use();
         let spawned = Instant::now();
         let (program, arguments) = launcher
             .argv

@@ -38,7 +38,7 @@ impl Launcher {
     /// Counts a runner that is about to start among the runners that use the folder of the disk
     /// limit. That folder is emptied when the last of them has ended. Returns `None` if there is no
     /// disk limit.
-    pub(super) fn use_folder(&self) -> Option<FolderUse> {
+    pub(super) fn track_disk_use(&self) -> Option<FolderUse> {
         let limit = self.disk.clone()?;
         self.runners.fetch_add(1, Ordering::Relaxed);
         Some(FolderUse {

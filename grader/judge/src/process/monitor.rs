@@ -135,13 +135,12 @@ impl Wait {
     /// The hang is `Busy` if the processes have exceeded the limit on CPU time, and `Idle` if the
     /// wait has exceeded the limit on elapsed time.
     pub fn poll(&mut self) -> Option<Hang> {
-        // Measure the CPU time (`ran`) and the real time (`passed`) since the last poll. The real
-        // time is capped, in case the monitor itself was stalled.
+        // The real time is capped, in case the monitor itself was stalled.
         let own_cpu = self.monitor.cpu();
         self.children.update();
         let cpu = own_cpu + self.children.cpu;
-        let ran = cpu.saturating_sub(self.cpu);
-        let passed = self.polled.elapsed().min(MAX_POLL_GAP);
+        let cpu_time = cpu.saturating_sub(self.cpu);
+        let real_time = self.polled.elapsed().min(MAX_POLL_GAP);
         self.cpu = cpu;
         self.polled = Instant::now();
 
@@ -155,9 +154,13 @@ impl Wait {
         // waiting for a CPU or a disk, so only the time that it really ran counts.
         let pids = self.pids();
         let is_asleep = !pids.iter().copied().any(is_awake);
-        self.waited += if is_asleep { passed } else { ran.min(passed) };
+        self.waited += if is_asleep {
+            real_time
+        } else {
+            cpu_time.min(real_time)
+        };
 
-        if is_asleep && ran.is_zero() && self.is_deadlocked(&pids) {
+        if is_asleep && cpu_time.is_zero() && self.is_deadlocked(&pids) {
             Some(Hang::Deadlock)
         } else if cpu.saturating_sub(initial_cpu) > Duration::from_millis(self.timeouts.cpu_ms) {
             Some(Hang::Busy)

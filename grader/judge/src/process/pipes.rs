@@ -84,11 +84,10 @@ impl Pipes {
     /// Waits up to `timeout` for one of the runner's pipes to become ready. Then reads replies and
     /// standard error, and writes queued requests, on the pipes that are ready.
     pub(super) fn transfer(&mut self, timeout: Duration) {
-        // `watch` returns the pipe's index in `watched`, or `None` if the pipe is closed.
         let mut watched = Vec::with_capacity(3);
-        let replies = watch(&mut watched, self.replies.as_ref(), PollFlags::POLLIN);
-        let stderr = watch(&mut watched, self.stderr.as_ref(), PollFlags::POLLIN);
-        let requests = if self.unsent.is_empty() {
+        let replies_index = watch(&mut watched, self.replies.as_ref(), PollFlags::POLLIN);
+        let stderr_index = watch(&mut watched, self.stderr.as_ref(), PollFlags::POLLIN);
+        let requests_index = if self.unsent.is_empty() {
             None
         } else {
             watch(&mut watched, self.requests.as_ref(), PollFlags::POLLOUT)
@@ -97,9 +96,9 @@ impl Pipes {
         // An interrupted poll reports no ready pipe, and the caller retries.
         let timeout = PollTimeout::try_from(timeout).unwrap_or(PollTimeout::ZERO);
         let _ = poll(&mut watched, timeout);
-        let has_replies = is_ready(&watched, replies);
-        let has_stderr = is_ready(&watched, stderr);
-        let accepts_requests = is_ready(&watched, requests);
+        let has_replies = is_ready(&watched, replies_index);
+        let has_stderr = is_ready(&watched, stderr_index);
+        let accepts_requests = is_ready(&watched, requests_index);
 
         if has_replies {
             self.read_replies();

@@ -56,13 +56,13 @@ pub struct Remote<L: Protocol> {
     /// that the threads are counted again before there are too many.
     batch_limit: usize,
     /// Whether the last script ended its process.
-    terminated: bool,
+    has_last_script_terminated: bool,
     /// Whether a script has already failed by running out of memory. Repeating such a script takes
     /// long, so later scripts are run step by step from the start.
     has_exhausted_memory: bool,
     /// Whether the current script is a burst, which may reach any limit.
     is_in_burst: bool,
-    fault: Option<StartError>,
+    host_fault: Option<StartError>,
     /// The output of the last process that ended, if output is captured.
     output: Option<Vec<u8>>,
     reference: Option<InProcess<L>>,
@@ -98,10 +98,10 @@ impl<L: Protocol> Remote<L> {
             stalled_scripts: 0,
             unreproduced: Vec::new(),
             batch_limit: FIRST_BATCH,
-            terminated: false,
+            has_last_script_terminated: false,
             has_exhausted_memory: false,
             is_in_burst: false,
-            fault: None,
+            host_fault: None,
             output: None,
             reference,
         }
@@ -132,8 +132,8 @@ impl<L: Protocol> Remote<L> {
     }
 
     /// Takes the host error that prevented a runner from starting, if any.
-    pub fn fault(&mut self) -> Option<StartError> {
-        self.fault.take()
+    pub fn take_host_fault(&mut self) -> Option<StartError> {
+        self.host_fault.take()
     }
 
     /// Returns the time used by all runners, including the current one.
@@ -208,10 +208,11 @@ impl<L: Protocol> Remote<L> {
         // - A script that hangs is being shrunk, so the time limits are reduced and apply to
         //   single steps.
         // - A failure is likely: an earlier script ran out of memory, or the batch is a single
-        //   script and the previous script ended its process (`self.terminated`).
+        //   script and the previous script ended its process.
         // - The runner is erratic: several of its failures did not recur in a repetition.
         let has_reduced_limits = self.hangs.any();
-        let may_terminate_again = self.has_exhausted_memory || self.terminated && batch.len() == 1;
+        let may_terminate_again =
+            self.has_exhausted_memory || self.has_last_script_terminated && batch.len() == 1;
         let replies = if has_reduced_limits || may_terminate_again || self.is_erratic() {
             Replies::PerStep
         } else {
@@ -228,8 +229,8 @@ impl<L: Protocol> Remote<L> {
         };
 
         // Repeat the script to find the step at fault, unless the step is already known or no
-        // single step is to blame. No step is to blame if the host failed (`self.fault`), or if the
-        // steps together used up the check's time or disk space.
+        // single step is to blame. No step is to blame if the host failed, or if the steps together
+        // used up the check's time or disk space.
         let is_step_known = replies == Replies::PerStep;
         let is_cumulative = matches!(
             failure.termination,
@@ -237,7 +238,7 @@ impl<L: Protocol> Remote<L> {
         );
         let is_forgiven = failure.termination.is_some_and(|it| self.forgives(it));
         let needs_repetition =
-            !is_step_known && !is_cumulative && !is_forgiven && self.fault.is_none();
+            !is_step_known && !is_cumulative && !is_forgiven && self.host_fault.is_none();
         match failure.termination {
             Some(termination) if needs_repetition => {
                 let unfinished = &batch[transcripts.len()..];
@@ -308,14 +309,14 @@ impl<L: Protocol> Subject<L> for Remote<L> {
         }
     }
 
-    fn begin(&mut self) {
+    fn reset_total_time(&mut self) {
         self.initial_usage = self.usage();
         self.initial_script = self.next_script;
         self.is_in_burst = false;
     }
 
     fn begin_burst(&mut self) {
-        self.begin();
+        self.reset_total_time();
         self.is_in_burst = true;
     }
 

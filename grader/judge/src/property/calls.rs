@@ -69,7 +69,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         let cases = valid.scripts.minimum.max(self.cases as usize);
         for passed in (0..cases).step_by(BATCH) {
             if passed % SCRIPTS_PER_TIME_LIMIT == 0 {
-                self.subject.begin();
+                self.subject.reset_total_time();
             }
 
             let wanted = BATCH.min(cases - passed);
@@ -193,7 +193,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
             let cases = self.cases;
 
             // Give the submission a new allowance of time for shrinking.
-            self.subject.begin();
+            self.subject.reset_total_time();
 
             // A shorter script that the reference fails too proves nothing, so it counts as
             // passing.
@@ -222,7 +222,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
 
         let blamed = failure.fault.step().and_then(|step| script.get(step));
         let call = blamed.unwrap_or(&script[0]).to_string();
-        if failure.compared {
+        if failure.has_used_reference {
             AuthorError::Varies(call).raise();
         }
         AuthorError::NotAccepted(call).raise();

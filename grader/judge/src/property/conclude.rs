@@ -53,9 +53,8 @@ impl<L: Protocol> PropertyRunner<'_, L> {
 
         let mut counterexample = self.render(failure, found_after, property);
 
-        // Store the script for a replay, which must know the search that found it. A check may run
-        // several searches, and `self.parts` counts those that have begun, including this one.
-        let search_index = self.parts - 1;
+        // A check may run several searches, and a replay must know which search found the script.
+        let search_index = self.parts_begun - 1;
         counterexample.script = StoredScript::encode::<L>(search_index, &failure.script);
 
         // Making the diagram, or the Rust test that reproduces the failure, takes further runs. So
@@ -99,8 +98,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
             return original;
         }
 
-        // `begin` gives the submission a new allowance of time for each round of shrinking.
-        self.subject.begin();
+        self.subject.reset_total_time();
         let mut run_script = |script: &[L::Step]| self.run_until_failure(script, property);
         let shrunk = shrinker::shrink(&mut run_script, original.clone(), origin);
 
@@ -110,7 +108,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
             return shrunk;
         }
 
-        self.subject.begin();
+        self.subject.reset_total_time();
         let mut run_if_valid = |script: &[L::Step]| {
             let failure = self.run_until_failure(script, property)?;
             if self.fails_reference_too(&failure, property) {
@@ -126,7 +124,9 @@ impl<L: Protocol> PropertyRunner<'_, L> {
     /// reference.
     fn fails_reference_too(&mut self, failure: &Failure<L>, property: Property<'_, L>) -> bool {
         let is_violation = matches!(failure.fault, Fault::Violation(_));
-        is_violation && !failure.compared && self.reference_fails(&failure.script, property)
+        is_violation
+            && !failure.has_used_reference
+            && self.reference_fails(&failure.script, property)
     }
 
     /// Builds the counterexample that a student sees: the script's calls with their responses, and
@@ -207,7 +207,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         failure: &Failure<L>,
         property: Property<'_, L>,
     ) -> Vec<Answer<L::Response>> {
-        if failure.compared {
+        if failure.has_used_reference {
             return self.reference.run(&failure.script).answers;
         }
 
@@ -216,7 +216,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         if failure.fault.unfinished_step().is_some() {
             let reference = self.reference.run(&failure.script);
             let evaluation = self.evaluate(&failure.script, &reference, property);
-            if evaluation.compared {
+            if evaluation.has_used_reference {
                 return reference.answers;
             }
         }

@@ -67,7 +67,7 @@ impl<L: Protocol> Confirmation<L> {
     pub(crate) fn recurs(&self, subject: &mut dyn Subject<L>) -> bool {
         let min_runs = if self.is_slow { 1 } else { MIN_RUNS };
 
-        subject.begin();
+        subject.reset_total_time();
         // Results that contain a time in milliseconds must not look repeatable.
         thread::sleep(Duration::from_millis(2));
 

@@ -18,7 +18,7 @@ const STALLED: &str = "a test case missed a deadline on the real clock in every 
 pub(super) struct Evaluation {
     outcome: Outcome,
     /// Whether the property used the reference's responses.
-    pub(super) compared: bool,
+    pub(super) has_used_reference: bool,
 }
 
 impl Evaluation {
@@ -46,7 +46,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         script: &[L::Step],
         property: Property<'_, L>,
     ) -> Option<Failure<L>> {
-        for _ in 0..self.tries {
+        for _ in 0..self.runs_per_script {
             self.runs += 1;
             let transcript = self.subject.run(script);
             if let Some(failure) = self.find_failure(script, transcript, property) {
@@ -77,14 +77,13 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         transcript: Transcript<L::Response>,
         property: Property<'_, L>,
     ) -> Option<Failure<L>> {
-        // If a step did not return, the property is not evaluated, so nothing has been `compared`
-        // with the reference's responses.
+        // If a step did not return, the property is not evaluated.
         if let Some(fault) = find_unfinished_step(&transcript, script.len()) {
             return Some(Failure {
                 script: script.to_vec(),
                 transcript,
                 fault,
-                compared: false,
+                has_used_reference: false,
             });
         }
 
@@ -113,7 +112,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
             script: script.to_vec(),
             transcript,
             fault,
-            compared: evaluation.compared,
+            has_used_reference: evaluation.has_used_reference,
         })
     }
 
@@ -136,7 +135,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         };
         Evaluation {
             outcome,
-            compared: case.compared(),
+            has_used_reference: case.compared(),
         }
     }
 

@@ -64,9 +64,9 @@ struct Frontier<S> {
     /// extended the same number of times.
     level: Vec<Vec<S>>,
     /// The number of scripts of `level` that have been started.
-    issued: usize,
+    started_count: usize,
     /// The number of scripts at the current depth of the search (`level`) that have passed.
-    visited: usize,
+    passed_count: usize,
     successors: Vec<Successor<S>>,
     /// The fingerprints of the states that have been expanded.
     seen: HashSet<u64>,
@@ -84,8 +84,8 @@ impl<S: Clone + PartialEq> Frontier<S> {
             scripts_left: (search.scripts as usize).saturating_sub(search.prefixes.len()),
             depth_left: search.depth,
             level: search.prefixes,
-            issued: 0,
-            visited: 0,
+            started_count: 0,
+            passed_count: 0,
             successors: Vec::new(),
             seen: HashSet::new(),
             random,
@@ -93,13 +93,13 @@ impl<S: Clone + PartialEq> Frontier<S> {
     }
 
     /// Returns the next script, or `None` if the search is over or must wait for results.
-    fn issue(&mut self) -> Option<Vec<S>> {
-        if self.visited == self.level.len() {
+    fn start_next_script(&mut self) -> Option<Vec<S>> {
+        if self.passed_count == self.level.len() {
             self.descend();
         }
 
-        let script = self.level.get(self.issued)?.clone();
-        self.issued += 1;
+        let script = self.level.get(self.started_count)?.clone();
+        self.started_count += 1;
         Some(script)
     }
 
@@ -123,8 +123,8 @@ impl<S: Clone + PartialEq> Frontier<S> {
         self.successors.clear();
         self.scripts_left -= self.level.len();
         self.depth_left = self.depth_left.saturating_sub(1);
-        self.issued = 0;
-        self.visited = 0;
+        self.started_count = 0;
+        self.passed_count = 0;
     }
 
     /// Records that the script of `case` has passed, and queues its extensions for the next level
@@ -138,10 +138,9 @@ impl<S: Clone + PartialEq> Frontier<S> {
         case: &Case<'_, L>,
         expand: &dyn Fn(&Case<'_, L>) -> State<S>,
     ) {
-        // `self.level` has the scripts of the current depth, of which the first `self.issued` have
-        // started and the first `self.visited` have passed. Results arrive in that order.
-        let next_index = self.visited;
-        let has_next_started = next_index < self.issued;
+        // Results arrive in the order in which the scripts started.
+        let next_index = self.passed_count;
+        let has_next_started = next_index < self.started_count;
         let case_steps = case.steps().map(|(_, step, _)| step);
         let is_next_script = has_next_started && case_steps.eq(&self.level[next_index]);
 
@@ -149,7 +148,7 @@ impl<S: Clone + PartialEq> Frontier<S> {
         if !is_next_script {
             return;
         }
-        self.visited += 1;
+        self.passed_count += 1;
 
         let is_last_level = self.depth_left == 0 || self.scripts_left == 0;
         if is_last_level {
@@ -225,17 +224,13 @@ impl<L: Protocol> PropertyRunner<'_, L> {
             result
         };
 
-        // `origin` describes the scripts of this search. `cases` is the most scripts to run, and no
-        // fixed steps (`suffix`) must end a script. Shrinking learns from the `samples` which
-        // arguments are valid.
         let origin = Origin {
             cases,
             suffix: &[],
             samples: &|| frontier.borrow().samples(),
         };
 
-        // `issue` returns the frontier's next script to run.
-        let mut next = || frontier.borrow_mut().issue();
+        let mut next = || frontier.borrow_mut().start_next_script();
         self.search(&mut next, &origin, &check_and_expand)
     }
 }

@@ -83,7 +83,7 @@ pub(super) struct Failure<L: Protocol> {
     pub transcript: Transcript<L::Response>,
     pub fault: Fault,
     /// Whether the property used the reference's responses.
-    pub compared: bool,
+    pub has_used_reference: bool,
 }
 
 // Deriving this would require `L: Clone`.
@@ -93,7 +93,7 @@ impl<L: Protocol> Clone for Failure<L> {
             script: self.script.clone(),
             transcript: self.transcript.clone(),
             fault: self.fault.clone(),
-            compared: self.compared,
+            has_used_reference: self.has_used_reference,
         }
     }
 }

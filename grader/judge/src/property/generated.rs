@@ -96,8 +96,6 @@ impl<L: Protocol> PropertyRunner<'_, L> {
             samples
         };
 
-        // `origin` gives the search its number of scripts, and gives shrinking the suffix and the
-        // samples.
         let origin = Origin {
             cases: self.cases,
             suffix: scripts.suffix,

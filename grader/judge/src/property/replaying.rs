@@ -54,7 +54,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
             return (verdict, Vec::new());
         };
 
-        let part_was_reached = replaying.script.part < self.parts;
+        let part_was_reached = replaying.script.part < self.parts_begun;
         if part_was_reached || matches!(verdict, Verdict::Error(_)) {
             (verdict, replaying.calls)
         } else {
@@ -67,8 +67,8 @@ impl<L: Protocol> PropertyRunner<'_, L> {
     pub(super) fn begin_part(&mut self) -> Part<L::Step> {
         self.subject.restore_limits();
 
-        let part = self.parts;
-        self.parts += 1;
+        let part = self.parts_begun;
+        self.parts_begun += 1;
 
         let Some(replaying) = &self.replaying else {
             return Part::Search;
@@ -91,20 +91,18 @@ impl<L: Protocol> PropertyRunner<'_, L> {
     /// If the reference violates the property too, the script no longer fits its check, and the
     /// verdict says that the script is stale.
     pub(super) fn replay(&mut self, script: &[L::Step], property: Property<'_, L>) -> Verdict {
-        // A failure may depend on chance. The check runs each script `self.tries` times, and a
-        // detailed replay, which reports every call to the student, tries harder still.
+        // A failure may depend on chance, so a detailed replay, which reports every call to the
+        // student, runs the script even more often than the check does.
         let rounds = if self.is_detailed_replay() {
             DETAILED_ROUNDS
         } else {
             1
         };
 
-        for _ in 0..rounds * self.tries {
+        for _ in 0..rounds * self.runs_per_script {
             self.runs += 1;
 
-            // Give the reference a new allowance of time. `run_and_record` runs the script on the
-            // submission, and keeps the calls for a detailed replay.
-            self.reference.begin();
+            self.reference.reset_total_time();
             let transcript = self.run_and_record(script);
             let Some(failure) = self.find_failure(script, transcript, property) else {
                 continue;
@@ -134,7 +132,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
 
     /// Runs a script on the subject. A detailed replay shows the calls of the last such run.
     pub(super) fn run_and_record(&mut self, script: &[L::Step]) -> Transcript<L::Response> {
-        self.subject.begin();
+        self.subject.reset_total_time();
         let transcript = self.subject.run(script);
 
         if let Some(replaying) = &mut self.replaying

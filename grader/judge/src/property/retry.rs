@@ -40,7 +40,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
     fn run_attempts(&mut self, attempts: &[Vec<L::Step>], property: Property<'_, L>) -> Verdict {
         for (index, script) in attempts.iter().enumerate() {
             // The attempts that the host has spoilt must not use up the check's time.
-            self.subject.begin();
+            self.subject.reset_total_time();
             let Some(failure) = self.run_until_failure(script, property) else {
                 break;
             };

@@ -57,10 +57,10 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         origin: &Origin<'_, L::Step>,
         property: Property<'_, L>,
     ) -> Verdict {
-        // Each script, here called a case, runs `tries` times, because its responses may vary
-        // between runs. A batch holds that many consecutive copies of each script.
-        let tries = self.tries as usize;
-        let cases_per_batch = BATCH.div_ceil(tries);
+        // The responses to a script may vary between runs, so a batch holds consecutive copies of
+        // each script.
+        let runs_per_script = self.runs_per_script as usize;
+        let cases_per_batch = BATCH.div_ceil(runs_per_script);
 
         let mut passed_cases = 0;
         while passed_cases < origin.cases {
@@ -68,18 +68,17 @@ impl<L: Protocol> PropertyRunner<'_, L> {
             let mut batch = Vec::new();
             for _ in 0..cases_per_batch.min(remaining_cases) {
                 let Some(script) = next() else { break };
-                batch.extend(repeat_n(script, tries));
+                batch.extend(repeat_n(script, runs_per_script));
             }
             if batch.is_empty() {
                 break;
             }
 
             match self.run_batch(&batch, property) {
-                BatchOutcome::Passed => passed_cases += (batch.len() / tries) as u32,
+                BatchOutcome::Passed => passed_cases += (batch.len() / runs_per_script) as u32,
                 BatchOutcome::Failed { index, failure } => {
-                    // Count the scripts up to the failing script. `conclude` then shrinks that
-                    // script and builds the counterexample.
-                    let found_after = passed_cases + (index / tries) as u32 + 1;
+                    // Count the scripts up to the failing script.
+                    let found_after = passed_cases + (index / runs_per_script) as u32 + 1;
                     return self.conclude(failure, Some(origin), found_after, property);
                 }
                 BatchOutcome::NothingRan => return Verdict::Error(NOTHING_RAN.to_owned()),

@@ -72,14 +72,11 @@ pub(super) fn shrink<L: Protocol>(
 ) -> Failure<L> {
     let original = failure.script.clone();
 
-    // `best` is the smallest failure so far. The shrinker never removes the first `prefix_len`
-    // steps or the `suffix`. `domain` will hold the valid arguments, and `tried` the scripts
-    // already run.
     let mut shrinker = Shrinker {
         run_script,
         runs_left: allowed_runs(&failure, origin.cases),
-        best: failure,
-        prefix_len: 0,
+        smallest: failure,
+        fixed_prefix_len: 0,
         suffix: origin.suffix,
         domain: ArgumentDomain::default(),
         tried: HashSet::new(),
@@ -91,8 +88,8 @@ pub(super) fn shrink<L: Protocol>(
 
     // A timeout is shrunk under shorter limits. With smaller arguments, a call may exceed only those
     // limits, and would then pass in a replay.
-    if shrinker.best.fault.is_timeout() {
-        return shrinker.best;
+    if shrinker.smallest.fault.is_timeout() {
+        return shrinker.smallest;
     }
 
     // Learn from sample scripts which values the arguments may take. Sampling takes time, so it is
@@ -107,7 +104,7 @@ pub(super) fn shrink<L: Protocol>(
 
     // Replace the script's integers by smaller ones, such as 7 by 0, in all steps together.
     shrinker.renumber();
-    shrinker.best
+    shrinker.smallest
 }
 
 /// Returns the number of runs that shrinking `failure` may take. A failure that is slow to
@@ -127,9 +124,9 @@ fn allowed_runs<L: Protocol>(failure: &Failure<L>, cases: u32) -> u32 {
 struct Shrinker<'s, L: Protocol> {
     run_script: RunScript<'s, L>,
     /// The smallest failure so far.
-    best: Failure<L>,
+    smallest: Failure<L>,
     /// The number of steps at the start of the script that shrinking never removes.
-    prefix_len: usize,
+    fixed_prefix_len: usize,
     suffix: &'s [L::Step],
     domain: ArgumentDomain,
     runs_left: u32,
@@ -139,8 +136,7 @@ struct Shrinker<'s, L: Protocol> {
 
 impl<L: Protocol> Shrinker<'_, L> {
     /// Runs `candidate`, a simpler version of the failing script. If the candidate fails in the
-    /// same way, it replaces `self.best`, the smallest failure so far. Returns whether `self.best`
-    /// was replaced.
+    /// same way, it replaces `self.smallest`. Returns whether `self.smallest` was replaced.
     ///
     /// Nothing runs if the candidate was tried before, or if shrinking has used up its runs.
     fn try_candidate(&mut self, candidate: &[L::Step]) -> bool {
@@ -162,7 +158,7 @@ impl<L: Protocol> Shrinker<'_, L> {
         let Some(failure) = (self.run_script)(candidate) else {
             return false;
         };
-        if !failure.fault.is_same_kind(&self.best.fault) {
+        if !failure.fault.is_same_kind(&self.smallest.fault) {
             return false;
         }
 
@@ -170,20 +166,23 @@ impl<L: Protocol> Shrinker<'_, L> {
         if failure.fault.is_timeout() {
             self.runs_left = 0;
         }
-        self.best = failure;
+        self.smallest = failure;
         self.drop_unreached_steps();
         true
     }
 
     /// Returns the index of the step that is blamed, or the length of the script if none is.
     fn failing_step(&self) -> usize {
-        self.best.fault.step().unwrap_or(self.best.script.len())
+        self.smallest
+            .fault
+            .step()
+            .unwrap_or(self.smallest.script.len())
     }
 
     /// Returns the number of steps of the best failing script so far, without the fixed steps at
     /// its end (`suffix`).
     fn body_len(&self) -> usize {
-        self.best.script.len().saturating_sub(self.suffix.len())
+        self.smallest.script.len().saturating_sub(self.suffix.len())
     }
 
     /// Tries to drop the steps after the failing step. The shorter script must be run to see that
@@ -192,8 +191,8 @@ impl<L: Protocol> Shrinker<'_, L> {
         self.drop_unreached_steps();
 
         let kept = self.failing_step() + 1;
-        if self.suffix.is_empty() && kept < self.best.script.len() {
-            let candidate = self.best.script[..kept].to_vec();
+        if self.suffix.is_empty() && kept < self.smallest.script.len() {
+            let candidate = self.smallest.script[..kept].to_vec();
             self.try_candidate(&candidate);
         }
     }
@@ -201,9 +200,9 @@ impl<L: Protocol> Shrinker<'_, L> {
     /// Drops the steps after a panic or a crash. They were never reached, so this needs no run.
     fn drop_unreached_steps(&mut self) {
         if self.suffix.is_empty()
-            && let Some(step) = self.best.fault.unfinished_step()
+            && let Some(step) = self.smallest.fault.unfinished_step()
         {
-            self.best.script.truncate(step + 1);
+            self.smallest.script.truncate(step + 1);
         }
     }
 
@@ -211,7 +210,7 @@ impl<L: Protocol> Shrinker<'_, L> {
     fn try_failing_step_alone(&mut self) {
         let step = self.failing_step();
         if step < self.body_len() && self.body_len() > 1 {
-            let candidate = [&self.best.script[step..=step], self.suffix].concat();
+            let candidate = [&self.smallest.script[step..=step], self.suffix].concat();
             self.try_candidate(&candidate);
         }
     }
@@ -233,9 +232,9 @@ impl<L: Protocol> Shrinker<'_, L> {
     fn remove_chunks_of(&mut self, size: usize) -> bool {
         let mut removed_any = false;
         let mut end = self.body_len();
-        while end > self.prefix_len && self.runs_left > 0 {
-            let start = end.saturating_sub(size).max(self.prefix_len);
-            let mut candidate = self.best.script.clone();
+        while end > self.fixed_prefix_len && self.runs_left > 0 {
+            let start = end.saturating_sub(size).max(self.fixed_prefix_len);
+            let mut candidate = self.smallest.script.clone();
             candidate.drain(start..end);
             if !candidate.is_empty() && self.try_candidate(&candidate) {
                 removed_any = true;
@@ -250,8 +249,7 @@ impl<L: Protocol> Shrinker<'_, L> {
     /// Learns which values the arguments of steps may take, and stores that in `self.domain`. The
     /// values come from the generated `samples` and from `original`, the script before shrinking.
     ///
-    /// Only the kinds of step (enum variants) that are still in `self.best`, the smallest failing
-    /// script so far, are considered.
+    /// Only the kinds of step (enum variants) that are still in `self.smallest` are considered.
     fn learn_domain(&mut self, samples: &[Vec<L::Step>], original: &[L::Step]) {
         // Of consecutive equal samples, a few copies are enough.
         let mut scripts = vec![original];
@@ -262,7 +260,7 @@ impl<L: Protocol> Shrinker<'_, L> {
         }
 
         // Converting a step to JSON is slow, so equal steps are counted first and converted once.
-        let remaining_kinds: HashSet<_> = self.best.script.iter().map(discriminant).collect();
+        let remaining_kinds: HashSet<_> = self.smallest.script.iter().map(discriminant).collect();
         let mut occurrences = HashMap::new();
         for step in scripts.into_iter().flatten() {
             if remaining_kinds.contains(&discriminant(step))
@@ -287,7 +285,7 @@ impl<L: Protocol> Shrinker<'_, L> {
         let mut candidate_bytes = 0;
         while index < self.body_len() && self.runs_left > 0 && candidate_bytes < MAX_CANDIDATE_BYTES
         {
-            let Ok(step) = serde_json::to_value(&self.best.script[index]) else {
+            let Ok(step) = serde_json::to_value(&self.smallest.script[index]) else {
                 return;
             };
             let simpler_steps = values::simplify(&self.domain, "", &step);
@@ -312,7 +310,7 @@ impl<L: Protocol> Shrinker<'_, L> {
                 continue;
             };
 
-            let mut candidate = self.best.script.clone();
+            let mut candidate = self.smallest.script.clone();
             candidate[index] = step;
             if self.try_candidate(&candidate) {
                 return true;
@@ -324,7 +322,7 @@ impl<L: Protocol> Shrinker<'_, L> {
     /// Renumbers integers consecutively from 0 where the script still fails. All occurrences of an
     /// integer change together, so `put(7); get(7)` can become `put(0); get(0)`.
     fn renumber(&mut self) {
-        let Ok(mut script) = serde_json::to_value(&self.best.script) else {
+        let Ok(mut script) = serde_json::to_value(&self.smallest.script) else {
             return;
         };
         let mut numbers = BTreeSet::new();

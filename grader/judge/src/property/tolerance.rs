@@ -163,7 +163,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         let verdict = self.with_tolerance(tolerance, |runner| {
             runner.every(shrink::never([script]), property)
         });
-        self.subject.begin();
+        self.subject.reset_total_time();
         verdict
     }
 

@@ -52,12 +52,12 @@ pub(crate) struct BenchProcess {
     launcher: Launcher,
     timeouts: Timeouts,
     /// Iterations since the workload was set up.
-    pub age: u64,
+    pub iterations_since_setup: u64,
     /// Whether each iteration of the workload takes a new input.
     pub takes_inputs: bool,
     process: Option<Process>,
     /// CPU time of terminated processes.
-    spent: Duration,
+    cpu_of_ended_processes: Duration,
 }
 
 impl BenchProcess {
@@ -65,10 +65,10 @@ impl BenchProcess {
         Self {
             launcher: launcher.clone(),
             timeouts,
-            age: 0,
+            iterations_since_setup: 0,
             takes_inputs: false,
             process: None,
-            spent: Duration::ZERO,
+            cpu_of_ended_processes: Duration::ZERO,
         }
     }
 
@@ -83,20 +83,20 @@ impl BenchProcess {
     pub(crate) fn detach(&mut self) -> Self {
         Self {
             process: self.process.take(),
-            age: self.age,
+            iterations_since_setup: self.iterations_since_setup,
             takes_inputs: self.takes_inputs,
             ..self.another()
         }
     }
 
     /// Ends the process of `other`, and adds its CPU time to the total of `self`.
-    pub(crate) fn absorb(&mut self, other: Self) {
-        self.spent += other.cpu();
+    pub(crate) fn end_and_add_cpu_of(&mut self, other: Self) {
+        self.cpu_of_ended_processes += other.cpu();
     }
 
     /// Returns the total CPU time used.
     pub(crate) fn cpu(&self) -> Duration {
-        self.spent + self.process.as_ref().map(Process::cpu).unwrap_or_default()
+        self.cpu_of_ended_processes + self.process.as_ref().map(Process::cpu).unwrap_or_default()
     }
 
     /// Sets up a workload in a new process. The old process is not reused, because its heap and its
@@ -108,7 +108,7 @@ impl BenchProcess {
 
     /// Ends the process. Its folder is emptied, unless another process uses the folder.
     pub(crate) fn stop(&mut self) {
-        self.spent = self.cpu();
+        self.cpu_of_ended_processes = self.cpu();
         self.process = None;
     }
 
@@ -125,7 +125,7 @@ impl BenchProcess {
         workload: &str,
         size: u64,
     ) -> Result<(), BenchError> {
-        self.age = 0;
+        self.iterations_since_setup = 0;
 
         let outcome = self.request(&WorkRequest::Prepare {
             workload: workload.to_owned(),
@@ -153,8 +153,7 @@ impl BenchProcess {
 
         let cpu_before = self.cpu();
 
-        // `age` counts the iterations since the workload was set up.
-        self.age += iterations;
+        self.iterations_since_setup += iterations;
 
         let outcome = self.request(&WorkRequest::Run { iterations })?;
         let WorkOutcome::Done {
@@ -208,9 +207,7 @@ impl BenchProcess {
         let handshake = process.handshake();
         let cpu_before = process.cpu();
 
-        // A valid reply repeats the nonce, a random number that the judge gave to this process. If
-        // no reply arrives, `diagnose` tells how the process ended, and fails only if the host is
-        // at fault.
+        // A valid reply repeats the nonce, a random number that the judge gave to this process.
         process.send(request);
         let received = handshake.and_then(|()| process.receive::<WorkReply>(self.timeouts));
         let answer = match received {
@@ -227,9 +224,8 @@ impl BenchProcess {
                 check_outcome(outcome)
             }
             Err(termination) => {
-                // The process is not put back, so it is dropped and thereby killed. `self.spent`
-                // totals the CPU time of the processes that have ended.
-                self.spent += process.cpu();
+                // The process is not put back, so it is dropped and thereby killed.
+                self.cpu_of_ended_processes += process.cpu();
                 Err(termination_error(termination, request, cpu))
             }
         }

@@ -21,7 +21,7 @@ const TOO_QUICK: &str = "not measured: the operation is too quick to time, compa
 impl Bench {
     /// Returns the number of iterations that makes a batch long enough to compare the times of the
     /// baseline and the submission. The number is at least `iterations`.
-    pub(super) fn calibrate_pair(&mut self, mut iterations: u64) -> Result<u64, BenchError> {
+    pub(super) fn calibrate_batch_size(&mut self, mut iterations: u64) -> Result<u64, BenchError> {
         loop {
             let (length, inputs) = self.time_shortest_pair(iterations)?;
             if length >= self.settings.batch {

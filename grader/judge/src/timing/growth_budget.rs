@@ -45,14 +45,12 @@ impl Bench {
             all_series.push(self.start_series(workload, size)?);
         }
 
-        // `sampling` collects estimates of the exponent until they decide the verdict or take too
-        // long.
         let mut sampling = Sampling::new(self.settings, limit, MARGIN, UNIT);
         while sampling.needs_samples() {
             self.sample_exponent(workload, &mut all_series, &mut sampling)?;
         }
 
-        // Take the median cost at each size. `absorb` ends a process and accounts for its CPU time.
+        // Take the median cost at each size.
         let mut median_costs = Vec::new();
         let mut all_calls = Vec::new();
         for series in all_series {
@@ -63,11 +61,11 @@ impl Bench {
                 first: series.first,
                 later: Duration::from_nanos(cost as u64),
             });
-            self.candidate.absorb(series.process);
+            self.candidate.end_and_add_cpu_of(series.process);
         }
 
         // Remembered answers save the most at the largest size.
-        if sampling.outcome().0 != Status::Failed
+        if sampling.outcome().verdict != Status::Failed
             && let Some(&largest) = all_calls.last()
             && self.remembers(workload, largest)?
         {
@@ -80,7 +78,7 @@ impl Bench {
         // plot.
         let outcome = sampling.outcome();
         let mut points = Vec::new();
-        if let (Status::Failed, ..) = outcome {
+        if outcome.verdict == Status::Failed {
             for (size, submission) in median_costs {
                 let reference = match self.time_reference(workload, size) {
                     Ok(nanos) => nanos,
@@ -131,12 +129,12 @@ impl Bench {
         let mut effort = Duration::ZERO;
 
         for series in all_series {
-            // A workload's age is the number of iterations since its set-up. State builds up and
-            // may slow the workload down, so the workload is set up again before its age exceeds
-            // `max_age` batches.
+            // State builds up and may slow the workload down, so the workload is set up again
+            // regularly.
             let iterations = series.iterations;
-            let age_after_batch = series.process.age + self.settings.with_warm_up(iterations);
-            if age_after_batch > self.settings.max_age * iterations {
+            let iterations_after_batch =
+                series.process.iterations_since_setup + self.settings.with_warm_up(iterations);
+            if iterations_after_batch > self.settings.max_batches_per_setup * iterations {
                 effort += series.prepare_again(workload)?;
             }
 

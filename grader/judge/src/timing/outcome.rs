@@ -3,8 +3,27 @@
 use super::stats::Interval;
 use crate::wire::{Figures, Point, Status};
 
-/// A budget's status, message and measurement, if any.
-pub type Outcome = (Status, String, Option<Figures>);
+/// The result of a budget.
+#[derive(Debug)]
+pub struct Outcome {
+    /// The verdict on the budget.
+    pub verdict: Status,
+    /// The explanation of the verdict, which is empty for a pass.
+    pub detail: String,
+    /// The measured numbers, if the measurement was completed.
+    pub figures: Option<Figures>,
+}
+
+impl Outcome {
+    /// Returns an outcome without figures.
+    pub(super) fn unmeasured(verdict: Status, detail: String) -> Self {
+        Self {
+            verdict,
+            detail,
+            figures: None,
+        }
+    }
+}
 
 /// Returns the failure message. It omits the measured value so that it is deterministic.
 pub(super) fn over_limit_message(limit: f64, unit: &str) -> String {
@@ -33,7 +52,11 @@ pub(super) fn measured(
         samples: samples as u32,
         points: Vec::new(),
     };
-    (verdict, detail, Some(figures))
+    Outcome {
+        verdict,
+        detail,
+        figures: Some(figures),
+    }
 }
 
 /// Adds `points`, the measured costs that the report plots, to the outcome of a failed budget. Any
@@ -42,7 +65,9 @@ pub(super) fn with_points(
     mut outcome: Outcome,
     points: impl IntoIterator<Item = Point>,
 ) -> Outcome {
-    if let (Status::Failed, _, Some(figures)) = &mut outcome {
+    if outcome.verdict == Status::Failed
+        && let Some(figures) = &mut outcome.figures
+    {
         figures.points.extend(points);
     }
     outcome

@@ -127,7 +127,7 @@ impl Sampling {
 
         // No sample is a finite number.
         let detail = "not measured: the CPU clock did not advance".to_owned();
-        (Status::Inconclusive, detail, None)
+        Outcome::unmeasured(Status::Inconclusive, detail)
     }
 }
 
@@ -176,7 +176,11 @@ mod tests {
             .map(|at| if at % 2 == 0 { 1.9 } else { 2.1 })
             .collect();
         assert!(sampling(&mixed[..40], QUICK).needs_samples());
-        let (verdict, detail, figures) = sampling(&mixed, QUICK).outcome();
+        let Outcome {
+            verdict,
+            detail,
+            figures,
+        } = sampling(&mixed, QUICK).outcome();
         assert_eq!(
             (verdict, detail.as_str()),
             (
@@ -191,7 +195,7 @@ mod tests {
     fn outliers_do_not_change_the_result() {
         let mut samples = vec![1.0; 40];
         samples[..8].fill(9.0);
-        assert_eq!(sampling(&samples, QUICK).outcome().0, Status::Passed);
+        assert_eq!(sampling(&samples, QUICK).outcome().verdict, Status::Passed);
     }
 
     #[test]
@@ -201,13 +205,13 @@ mod tests {
         assert_eq!(
             sampling(&[9.0, 2.2, 9.0, 9.0, 9.0, 9.0, 9.0], slow)
                 .outcome()
-                .0,
+                .verdict,
             Status::Failed
         );
         assert_eq!(
             sampling(&[9.0, 2.2, 9.0, 2.2, 9.0, 9.0, 9.0], slow)
                 .outcome()
-                .0,
+                .verdict,
             Status::Inconclusive
         );
     }
@@ -216,12 +220,18 @@ mod tests {
     fn a_few_slow_samples_decide_if_they_lie_far_from_the_limit() {
         let slow = Duration::from_millis(400);
         assert!(!sampling(&[9.0, 8.0, 9.5], slow).needs_samples());
-        assert_eq!(sampling(&[9.0, 8.0, 9.5], slow).outcome().0, Status::Failed);
         assert_eq!(
-            sampling(&[2.4, 2.6, 2.6], slow).outcome().0,
+            sampling(&[9.0, 8.0, 9.5], slow).outcome().verdict,
+            Status::Failed
+        );
+        assert_eq!(
+            sampling(&[2.4, 2.6, 2.6], slow).outcome().verdict,
             Status::Inconclusive
         );
-        assert_eq!(sampling(&[1.0, 1.1, 1.2], slow).outcome().0, Status::Passed);
+        assert_eq!(
+            sampling(&[1.0, 1.1, 1.2], slow).outcome().verdict,
+            Status::Passed
+        );
     }
 
     /// Takes samples of the given cost until the sampling stops.
@@ -230,7 +240,7 @@ mod tests {
         while sampling.needs_samples() {
             sampling.add(samples[sampling.samples.len() % samples.len()], each);
         }
-        (sampling.outcome().0, sampling.samples.len())
+        (sampling.outcome().verdict, sampling.samples.len())
     }
 
     #[test]

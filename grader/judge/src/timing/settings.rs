@@ -20,7 +20,7 @@ pub struct Settings {
     pub longest: Duration,
     /// The number of batches after which a workload is set up again, so that its state does not
     /// keep building up. On an idle host, a measurement ends before it reaches this number.
-    pub max_age: u64,
+    pub max_batches_per_setup: u64,
     /// The most runs with which one batch size is tried during calibration.
     pub calibration_runs: usize,
     /// The number of samples that are needed before a confidence interval decides the verdict.
@@ -43,7 +43,7 @@ impl Default for Settings {
             warm_up: 0.5,
             cold_retries: 2,
             longest: Duration::from_millis(40),
-            max_age: 32,
+            max_batches_per_setup: 32,
             calibration_runs: 3,
             min_samples: 14,
             max_samples: 400,

@@ -51,7 +51,10 @@ impl Bench {
                     .run(iterations)
                     .map_err(BenchError::blame_baseline)?;
                 if cpu > baseline.cpu.mul_f64(limit) {
-                    Ok((Status::Failed, over_limit_message(limit, UNIT), None))
+                    Ok(Outcome::unmeasured(
+                        Status::Failed,
+                        over_limit_message(limit, UNIT),
+                    ))
                 } else {
                     Err(BenchError::CpuLimit { cpu, iterations })
                 }
@@ -74,15 +77,13 @@ impl Bench {
     ) -> Result<Outcome, BenchError> {
         let first = self.prepare_and_compare(workload, size)?;
 
-        // A few samples can decide the verdict if they are at least `limit * MARGIN` away from the
-        // limit. `UNIT` is the text that follows a ratio in messages.
-        let mut sampling = Sampling::new(self.settings, limit, limit * MARGIN, UNIT);
+        let decisive_distance = limit * MARGIN;
+        let mut sampling = Sampling::new(self.settings, limit, decisive_distance, UNIT);
         let mut min_iterations = 1;
         let mut cold_retries = 0;
         loop {
-            // `calibrate_pair` finds a number of iterations that makes a batch long enough to time.
             let mut measurement = Measurement {
-                iterations: self.calibrate_pair(min_iterations)?,
+                iterations: self.calibrate_batch_size(min_iterations)?,
                 cold_retries,
                 is_cold: false,
                 pairs: Vec::new(),
@@ -98,7 +99,7 @@ impl Bench {
 
                 let later = Duration::from_nanos(point.submission as u64);
                 let calls = Calls { size, first, later };
-                if outcome.0 != Status::Failed && self.remembers(workload, calls)? {
+                if outcome.verdict != Status::Failed && self.remembers(workload, calls)? {
                     return self.measure_first_calls(workload, calls, point.reference, limit);
                 }
 
@@ -134,7 +135,7 @@ impl Bench {
         }
 
         let outcome = sampling.outcome();
-        let point = outcome.2.as_ref().map(|figures| Point {
+        let point = outcome.figures.as_ref().map(|figures| Point {
             size: calls.size,
             submission: figures.value * reference,
             reference,
@@ -161,21 +162,18 @@ impl Bench {
         let may_retry =
             measurement.cold_retries < self.settings.cold_retries && !self.baseline.takes_inputs;
 
-        // A workload's *age* is the number of iterations since its set-up. State builds up and may
-        // slow the workload down, so the workload is set up again before it exceeds `max_age`.
-        //
-        // The setting `max_age` counts batches of the original size. Each retry for cold caches has
-        // multiplied `iterations` by `COLD_FACTOR`, so divide by that factor to get the original
-        // size.
-        let max_age =
-            self.settings.max_age * iterations / COLD_FACTOR.pow(measurement.cold_retries);
+        // State builds up and may slow the workload down, so the workload is set up again
+        // regularly. The setting counts batches of the size that they had before the retries for
+        // cold caches.
+        let max_iterations = self.settings.max_batches_per_setup * iterations
+            / COLD_FACTOR.pow(measurement.cold_retries);
 
         let mut caches = ColdCacheDetector::default();
         while sampling.needs_samples() && !measurement.is_cold {
             // In one round, each process runs two batches: one going first and one going second.
             let round_iterations = self.settings.with_warm_up(2 * iterations);
-            let age_after_round = self.candidate.age + round_iterations;
-            if age_after_round > max_age {
+            let iterations_after_round = self.candidate.iterations_since_setup + round_iterations;
+            if iterations_after_round > max_iterations {
                 let setup_cost = self.prepare_again(workload, size)?;
                 sampling.spend(setup_cost);
             }
@@ -186,8 +184,8 @@ impl Bench {
                 let candidate = pair.candidate.cpu;
                 let ratio = candidate.as_secs_f64() / baseline.as_secs_f64().max(1e-9);
 
-                // `sampling` limits the total CPU time (the effort). Both batches count, and so
-                // does making their inputs.
+                // Both batches count towards the limit on the total CPU time, and so does making
+                // their inputs.
                 let effort = baseline + candidate;
                 sampling.add(ratio, effort);
                 sampling.spend(pair.baseline.inputs.cpu + pair.candidate.inputs.cpu);
@@ -198,7 +196,8 @@ impl Bench {
             let has_enough_samples = measurement.pairs.len() >= self.settings.min_samples;
 
             // Cold caches make slow code look quicker, so an early pass must be checked too.
-            let has_passed = !sampling.needs_samples() && sampling.outcome().0 == Status::Passed;
+            let has_passed =
+                !sampling.needs_samples() && sampling.outcome().verdict == Status::Passed;
             measurement.is_cold =
                 may_retry && (has_enough_samples || has_passed) && caches.is_cold();
         }

@@ -123,7 +123,7 @@ impl ExerciseStats {
         // `decided` leaves out inconclusive checks, and `earns` is true only for a pass.
         for check in decided(exercise) {
             let position = self.find_or_add(check);
-            let passed = check.verdict.earns();
+            let passed = check.verdict.is_pass();
             if !passed {
                 failed.push(position);
             }
@@ -237,7 +237,7 @@ fn example(card: &Scorecard, exercise: &ExerciseScore) -> Option<Vec<String>> {
             Some(vec![escape::line(&finding)])
         }
         _ => {
-            let failed = decided(exercise).filter(|check| !check.verdict.earns());
+            let failed = decided(exercise).filter(|check| !check.verdict.is_pass());
             let shortest = failed.min_by_key(|check| {
                 let steps = match &check.counterexample {
                     Some(example) => example.steps.len(),

@@ -51,7 +51,7 @@ impl Checks {
             let is_undecided = matches!(check.verdict, Verdict::NotRun | Verdict::Inconclusive);
             if is_undecided || exercise.state != State::Graded {
                 results.undecided += 1;
-            } else if check.verdict.earns() {
+            } else if check.verdict.is_pass() {
                 results.passed += 1;
             } else {
                 let lines = view::failure(card, exercise, &Failure::of(check));

@@ -70,7 +70,7 @@ pub enum Change {
 impl Change {
     /// Compares a check's verdict `now` with its last conclusive verdict, `before`.
     pub fn between(before: Option<Verdict>, now: Verdict) -> Self {
-        match (before.map(Verdict::earns), now) {
+        match (before.map(Verdict::is_pass), now) {
             (Some(false), Verdict::Passed) => Self::Fixed,
             (_, Verdict::Passed | Verdict::Inconclusive) => Self::None,
             (Some(true), _) => Self::Broke,

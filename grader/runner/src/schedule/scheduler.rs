@@ -75,16 +75,15 @@ pub fn run(
     *lock(&STATE) = Some(State::new(plan, helper.is_some()));
     MOULINETTE_HOOKS.store(ptr::from_ref(&HOOKS).cast_mut(), SeqCst);
 
-    // `take_part` runs its work as the race thread with the given index, and stores any panic.
     let panics = Mutex::new(Vec::new());
     thread::scope(|scope| {
         let [first, second] = operations;
         let threads = [
-            scope.spawn(|| take_part(0, first, &panics)),
-            scope.spawn(|| take_part(1, second, &panics)),
+            scope.spawn(|| run_as_race_thread(0, first, &panics)),
+            scope.spawn(|| run_as_race_thread(1, second, &panics)),
         ];
         if let Some(mut helper) = helper {
-            take_part(HELPER, &mut helper, &panics);
+            run_as_race_thread(HELPER, &mut helper, &panics);
         }
 
         // Unlike the end of the scope, this waits for the destructors of thread-locals.
@@ -105,12 +104,16 @@ pub fn run(
 
 /// Runs `work` on this thread under the scheduler's control, as the thread `index` of the race. A
 /// panic is added to `panics`, so that the other threads can finish.
-fn take_part(index: usize, work: &mut dyn FnMut(), panics: &Mutex<Vec<Box<dyn Any + Send>>>) {
+fn run_as_race_thread(
+    index: usize,
+    work: &mut dyn FnMut(),
+    panics: &Mutex<Vec<Box<dyn Any + Send>>>,
+) {
     INDEX.set(Some(index));
     without_hooks(|| {
         let mut locked = Locked::new();
         // A thread that starts late may have lost its turn already.
-        if locked.state().status[index] == Status::Outside {
+        if locked.state().status[index] == Status::InBlockingCall {
             locked.state().status[index] = Status::Ready;
         }
         drop(locked.wait_for_turn(index));
@@ -249,8 +252,7 @@ unsafe extern "C" fn wait(word: *const u32, expected: u32, timeout: u64) -> i32 
         return NOT_EMULATED;
     };
 
-    // `without_hooks` keeps the scheduler's own locking from entering the scheduler again.
-    // `with_turn` locks the race's state once this thread has the turn.
+    // The scheduler's own locking must not enter the scheduler again.
     without_hooks(|| {
         let mut locked = Locked::with_turn(thread);
         // SAFETY: a futex is an aligned word that is accessed atomically and outlives its waits.
@@ -290,7 +292,7 @@ extern "C" fn wake(word: *const u32) -> u32 {
 /// Lets other threads run while this one is in a blocking call.
 extern "C" fn leave() {
     if let Some(thread) = controlled_thread() {
-        suspend(thread, Status::Outside);
+        suspend(thread, Status::InBlockingCall);
     }
 }
 

@@ -70,7 +70,7 @@ pub enum Status {
     /// The thread waits for a wake of the futex at this address.
     Futex(usize),
     /// The thread is in a blocking call other than a futex wait.
-    Outside,
+    InBlockingCall,
     /// The helper thread, which drives an async runtime, waits until it is needed.
     Standby,
     /// The thread has ended, or does not exist.

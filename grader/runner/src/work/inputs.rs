@@ -15,7 +15,7 @@ thread_local! {
     /// The function that makes the inputs of the workload that [`work_on`] created last. The
     /// function is kept here because a [`Work`] is a plain closure, which cannot carry a second
     /// function.
-    static LATEST: RefCell<Option<MakeInputs>> = const { RefCell::new(None) };
+    static LATEST_INPUT_MAKER: RefCell<Option<MakeInputs>> = const { RefCell::new(None) };
 }
 
 /// The inputs of one batch. Used inputs are kept, so that freeing them is not measured.
@@ -32,10 +32,10 @@ pub fn work_on<I: 'static>(
 ) -> Work {
     let shared = Rc::new((make, RefCell::new(Inputs::empty())));
 
-    // The judge asks for all inputs of a timed batch in advance. Store the function that makes them
-    // in `LATEST`, from where the runner takes it after setting up the workload.
+    // The judge asks for all inputs of a timed batch in advance, so the runner needs this function
+    // after setting up the workload.
     let for_judge = Rc::clone(&shared);
-    LATEST.set(Some(Box::new(move |count| {
+    LATEST_INPUT_MAKER.set(Some(Box::new(move |count| {
         let (make, inputs) = &*for_judge;
         let mut inputs = inputs.borrow_mut();
 
@@ -61,7 +61,7 @@ pub fn work_on<I: 'static>(
 /// Takes the function that makes the inputs of the workload that was set up last. Returns `None` if
 /// that workload takes no inputs.
 pub(super) fn take_latest() -> Option<MakeInputs> {
-    LATEST.take()
+    LATEST_INPUT_MAKER.take()
 }
 
 impl<I> Inputs<I> {

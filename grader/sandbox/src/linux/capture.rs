@@ -33,7 +33,7 @@ pub(super) struct Capture {
     /// Whether any bytes were dropped.
     pub(crate) truncated: bool,
     /// Whether bytes that the caller needs were dropped, which ends the job.
-    pub(crate) overflow: bool,
+    pub(crate) has_fatal_overflow: bool,
 }
 
 /// The output of a job that has ended.
@@ -63,7 +63,7 @@ impl Capture {
         };
 
         let written = (buffer.len() + bytes.len()) as u64;
-        self.overflow |= max_bytes.is_some_and(|max| written > max);
+        self.has_fatal_overflow |= max_bytes.is_some_and(|max| written > max);
 
         let room = self.limit - buffer.len();
         let (kept, surplus) = bytes.split_at(bytes.len().min(room));
@@ -74,7 +74,7 @@ impl Capture {
 
         self.truncated = true;
         if self.needs_all_output || stream == Stream::Channel {
-            self.overflow = true;
+            self.has_fatal_overflow = true;
         } else if stream == Stream::Stderr {
             self.push_to_tail(surplus);
         }

@@ -90,7 +90,7 @@ impl Cgroups {
         // With version 2, these are the same directory.
         let memory_directory = &directories[0];
         let pids_directory = &directories[directories.len() - 1];
-        self.limit_memory(memory_directory, limits.resident())?;
+        self.limit_memory(memory_directory, limits.max_resident_bytes())?;
         set_limit(pids_directory, "pids.max", limits.tasks)
     }
 

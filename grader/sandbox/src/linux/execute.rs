@@ -113,9 +113,7 @@ pub(super) fn command_line(job: &Job) -> Command {
 /// Builds the outcome of a finished `job` from the supervisor's `report` and the job's output in
 /// `capture`. `elapsed` is used as the wall-clock time if the supervisor measured none.
 pub(super) fn outcome(job: &Job, report: &Report, capture: Capture, elapsed: Duration) -> Outcome {
-    // `truncated` says that some output was dropped at the size limit. `overflow` says that the
-    // dropped part was needed, as a compiler's output is, so the job was killed.
-    let overflow = capture.overflow;
+    let has_fatal_overflow = capture.has_fatal_overflow;
     let truncated = capture.truncated;
     let Output {
         stdout,
@@ -130,7 +128,7 @@ pub(super) fn outcome(job: &Job, report: &Report, capture: Capture, elapsed: Dur
         Duration::from_nanos(report.wall)
     };
     // A job that wrote too much output was killed for it, whatever end the report states.
-    let termination = if overflow {
+    let termination = if has_fatal_overflow {
         Termination::Exhausted(Resource::Output)
     } else {
         classify::termination(&report.end, &stderr)

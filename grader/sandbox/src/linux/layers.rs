@@ -76,7 +76,7 @@ impl Layers {
         let seccomp_state = state_of(LayerName::Seccomp, &support.seccomp, without);
 
         // If namespaces work, the probe also says how a job gets them: root creates them, or an
-        // unprivileged user does so in a new user namespace. `None` turns them off.
+        // unprivileged user does so in a new user namespace.
         let has_namespaces = namespaces_state == LayerState::Active;
         let namespace_creator = match support.namespaces {
             Ok(root_or_user) if has_namespaces => Some(root_or_user),
@@ -137,7 +137,7 @@ impl Layers {
     }
 
     /// Returns a message with a remedy for each unmet requirement of strict mode.
-    pub(crate) fn below_strict(&self) -> Vec<String> {
+    pub(crate) fn unmet_strict_requirements(&self) -> Vec<String> {
         let mut messages = Vec::new();
         for requirement in &STRICT_REQUIREMENTS {
             let is_met = requirement.layers.iter().any(|layer| self.has(layer));

@@ -178,7 +178,7 @@ impl OutputPipe {
         let mut chunk = vec![0; 64 << 10];
         while let Ok(count @ 1..) = self.receiver.read(&mut chunk).await {
             capture.borrow_mut().push(self.stream, &chunk[..count]);
-            if capture.borrow().overflow {
+            if capture.borrow().has_fatal_overflow {
                 stop.cancel();
             }
         }

@@ -96,11 +96,9 @@ impl ProcessSandbox {
             return Ok(sandbox);
         }
 
-        // Probe the host, and turn on each layer that works. `below_strict` then describes each
-        // requirement of strict mode that is not met.
         sandbox.detect_layers(without)?;
         if mode == SandboxMode::Strict {
-            let missing = sandbox.layers.below_strict();
+            let missing = sandbox.layers.unmet_strict_requirements();
             if !missing.is_empty() {
                 return Err(SandboxError::BelowStrict(missing.join("; ")));
             }
@@ -194,8 +192,8 @@ impl Sandbox for ProcessSandbox {
         let started = Instant::now();
         let finished = execute::supervise(job, &self.command(&policy, job), lease.as_ref())
             .map_err(system("supervise a job"))?;
-        // A valid report shows that the supervisor has killed the job's processes. In that case,
-        // `read_report` also tells the lease to skip its own cleanup.
+        // A valid report shows that the supervisor has killed the job's processes, so the lease can
+        // then skip its own cleanup.
         let report = self.read_report(job, &finished, lease.as_mut());
 
         if job.cancel.is_cancelled() {

@@ -22,7 +22,7 @@ fn sandboxes() -> [ProcessSandbox; 4] {
 fn parent(dir: &Path, script: &str) -> Job {
     let mut job = shell(dir, script);
     job.env.clear();
-    job.children = true;
+    job.allows_children = true;
     job
 }
 
@@ -30,7 +30,7 @@ fn parent(dir: &Path, script: &str) -> Job {
 pub fn assert_programs_can_be_controlled(sandbox: &ProcessSandbox) {
     let dir = scratch();
     let mut job = stand_in_job(dir.path(), "family", "");
-    job.children = true;
+    job.allows_children = true;
 
     let outcome = sandbox.run(&job).unwrap();
     let expected = "signal: 9 (SIGKILL); signal: 6 (SIGABRT)";
@@ -48,7 +48,7 @@ fn children_can_be_started_piped_to_and_killed_only_if_allowed() {
 
         assert_eq!(text(&sandbox.run(&job).unwrap().stdout), "b\n");
 
-        job.children = false;
+        job.allows_children = false;
         assert!(!has(&sandbox, "seccomp") || sandbox.run(&job).unwrap().stdout.is_empty());
     }
 }

@@ -184,7 +184,7 @@ fn limits_are_watched_on_kernels_before_6_4() {
             let mut job = shell(dir.path(), "while :; do :; done");
             job.limits.cpu = std::time::Duration::from_millis(300);
             // The supervisor then samples memory too.
-            job.children = true;
+            job.allows_children = true;
 
             let outcome = full().run(&job).unwrap();
             assert_eq!(

@@ -175,7 +175,7 @@ fn space_cannot_be_reserved_without_writing() {
     let dir = scratch();
     let script = "touch file; exec fallocate --keep-size --length 512KiB file";
     let mut job = shell(dir.path(), script);
-    job.children = true;
+    job.allows_children = true;
     let outcome = sandbox.run(&job).unwrap();
 
     assert_eq!(outcome.termination, Termination::Exited(1));

@@ -12,7 +12,7 @@ use moulinette_model::verdict::Verdict;
 pub(crate) fn triggers_cap(id: &CheckId, verdict: Verdict, has_findings: bool) -> bool {
     match verdict {
         Verdict::NotRun | Verdict::NotCompiled if id.kind() == CheckKind::Lint => has_findings,
-        _ => !verdict.earns(),
+        _ => !verdict.is_pass(),
     }
 }
 

@@ -39,7 +39,7 @@ impl SecretCheck {
 impl From<SecretCheck> for CheckScore {
     fn from(check: SecretCheck) -> Self {
         let has_run = !matches!(check.verdict, Verdict::NotRun);
-        let detail = if has_run && !check.verdict.earns() {
+        let detail = if has_run && !check.verdict.is_pass() {
             SECRET_DETAIL
         } else {
             ""

@@ -72,7 +72,9 @@ impl Problem {
             }
 
             match grader.check(package, sources, &Scope::All).await? {
-                RunResults::Graded { checks, .. } if checks.iter().all(|it| it.verdict.earns()) => {
+                RunResults::Graded { checks, .. }
+                    if checks.iter().all(|it| it.verdict.is_pass()) =>
+                {
                     passed.extend(checks);
                 }
                 _ => remarks.push(format!(

@@ -267,7 +267,7 @@ impl<'e> Search<'e> {
         let sample: Vec<&CheckId> = unknown.into_iter().step_by(step | 1).collect();
         self.observe(&sample, solution).await?;
         let mut observations = sample.iter().filter_map(|it| self.recall(it, solution));
-        Ok(observations.any(|observation| observation.verdict.earns()))
+        Ok(observations.any(|observation| observation.verdict.is_pass()))
     }
 
     /// Finds the verdicts of `solution`, and runs only the checks for which they are not known.
@@ -315,7 +315,7 @@ impl<'e> Search<'e> {
             };
 
             attempt.calls += called.len();
-            if verdict.earns() {
+            if verdict.is_pass() {
                 attempt.passes.insert(check.clone());
                 attempt.earning.extend(called);
             } else {
@@ -348,7 +348,7 @@ impl<'e> Search<'e> {
     fn fooled(&self) -> BTreeMap<CheckId, Solution> {
         let mut fooled = BTreeMap::new();
         for (&check, observations) in &self.observations {
-            let is_fooled = |it: &&Observation| it.verdict.earns() && self.is_lazy(&it.called);
+            let is_fooled = |it: &&Observation| it.verdict.is_pass() && self.is_lazy(&it.called);
             if let Some(observation) = observations.iter().find(is_fooled) {
                 fooled.insert(check.clone(), observation.called.clone());
             }

@@ -185,7 +185,7 @@ impl<'a> Experiment<'a> {
     /// reference's time for that check.
     pub(super) async fn run(&self, check: &CheckId, solution: &Solution) -> Result<Run, RunError> {
         let limit = match self.baseline.get(check) {
-            Some(baseline) if baseline.verdict.earns() => baseline.ample_limit,
+            Some(baseline) if baseline.verdict.is_pass() => baseline.ample_limit,
             _ => Limit::FULL,
         };
 
@@ -251,7 +251,7 @@ impl<'a> Experiment<'a> {
 }
 
 fn passes_among(records: &[CheckRecord]) -> Passes {
-    let passed = records.iter().filter(|record| record.verdict.earns());
+    let passed = records.iter().filter(|record| record.verdict.is_pass());
     passed.map(|record| record.id.clone()).collect()
 }
 

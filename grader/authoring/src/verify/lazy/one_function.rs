@@ -92,7 +92,7 @@ impl<'e> Trial<'e> {
 
         // If the combined program disturbs a check, only an ordinary build can decide that check.
         let mut callers: Vec<_> = experiment.baseline.iter().collect();
-        callers.retain(|(_, run)| run.verdict.earns() && run.calls.contains(&function));
+        callers.retain(|(_, run)| run.verdict.is_pass() && run.calls.contains(&function));
 
         // Hidden checks are slow. Of the others, a check is likely to be about the function if it
         // is named after the function, or calls little else.
@@ -158,7 +158,7 @@ impl<'e> Trial<'e> {
         let solution = Solution::from([(self.function, body)]);
         for (position, check) in checks.iter().enumerate() {
             let run = self.experiment.run(check, &solution).await?;
-            if !run.verdict.earns() {
+            if !run.verdict.is_pass() {
                 return Ok(Some(position));
             }
         }

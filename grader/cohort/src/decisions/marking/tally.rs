@@ -255,7 +255,7 @@ impl<'a> Assessment<'a> {
         }
 
         // The limits apply only to the result, so that the order of the deductions does not matter.
-        Ok(earned.less(lost).min(criterion.maximum))
+        Ok(earned.saturating_sub(lost).min(criterion.maximum))
     }
 
     /// Returns the points from which the marker's deductions are subtracted. They default to

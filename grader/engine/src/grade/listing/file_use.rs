@@ -134,21 +134,20 @@ impl<'a> Observation<'a> {
     /// Only *undecided* files are examined, which students get only if a test uses them. Files that
     /// `used` already lists for the tests are skipped.
     async fn add_files(&self, used: &mut FileUse, is_secret: bool) -> Result<(), RunError> {
-        // `test_paths` has the string literals of the tests, read as file paths.
-        let test_paths = Paths::of(&self.test_code(is_secret));
+        let paths_in_tests = Paths::of(&self.test_code(is_secret));
         let mut undecided = &self.suite.undecided - &used.of_tests();
 
         // First take the files that the tests are compiled from.
-        let included = self.included(&undecided, &test_paths, is_secret);
+        let included = self.included(&undecided, &paths_in_tests, is_secret);
         undecided.retain(|path| !included.contains(path) && self.may_be_data(path));
 
         // Then run the tests, to see which of the remaining files they read. A test may also need a
-        // file without reading it. So `observe` also runs the tests without the files that a string
-        // literal names (`named`).
-        let is_named = |path: &&String| test_paths.names(path) || self.solution_paths.names(path);
+        // file without reading it, so the tests also run without the files that the code names.
+        let is_named =
+            |path: &&String| paths_in_tests.names(path) || self.solution_paths.names(path);
         let question = Question {
             tests: self.tests(is_secret),
-            named: undecided.iter().filter(is_named).cloned().collect(),
+            named_in_code: undecided.iter().filter(is_named).cloned().collect(),
             files: undecided,
         };
         // The default seed makes the list the same for every grading.
@@ -167,7 +166,7 @@ impl<'a> Observation<'a> {
         let (read, of_solution): (BTreeSet<_>, BTreeSet<_>) = reads
             .files
             .into_iter()
-            .partition(|path| self.is_path_of_tests(path, &test_paths));
+            .partition(|path| self.is_path_of_tests(path, &paths_in_tests));
         used.solution.extend(of_solution);
         if is_secret {
             used.secret = &included | &read;
@@ -305,24 +304,23 @@ impl<'a> Observation<'a> {
             return Ok(());
         }
 
-        // `public`, `solution` and `starter` each list the generated files and the variables that
-        // the compiler read for that code.
         let Built {
             public, solution, ..
         } = self.built;
         let starter = self.context.job(Stage::Build, includes::of_starter).await?;
 
-        // `of_tests` selects the outputs that the tests really use. If the solution uses an output
-        // too, the output is selected only if a string literal in the public tests names it.
-        // Students need these outputs, and all outputs that the starter uses.
+        // Students need the outputs that the tests or the starter use. If the solution uses an
+        // output too, only a string literal in the public tests shows that the tests use it.
         let test_code = self.test_code(false).concat();
-        let of_tests = |listed: &BTreeSet<String>, of_solution: &BTreeSet<String>| {
+        let used_by_tests = |listed: &BTreeSet<String>, of_solution: &BTreeSet<String>| {
             let mut names = listed.clone();
             names.retain(|name| !of_solution.contains(name) || is_quoted(name, &test_code));
             names
         };
-        used.generated = &of_tests(&public.generated, &solution.generated) | &starter.generated;
-        used.variables = &of_tests(&public.variables, &solution.variables) | &starter.variables;
+        used.generated =
+            &used_by_tests(&public.generated, &solution.generated) | &starter.generated;
+        used.variables =
+            &used_by_tests(&public.variables, &solution.variables) | &starter.variables;
 
         // The code also asks for variables that the build script does not set, such as cargo's.
         let is_from_script = |name: &String| kit.script_env.iter().any(|(set, _)| set == name);

@@ -143,7 +143,7 @@ async fn depends_on(
     let question = Question {
         tests: vec![test.id.clone()],
         files: files.clone(),
-        named: files.clone(),
+        named_in_code: files.clone(),
     };
     let reads = reads::observe(context, &built.programs, &RunOptions::default(), question).await?;
     Ok(!reads.files.is_empty())

@@ -142,7 +142,7 @@ impl Testing<'_> {
         job.stdin = case.input().to_vec();
         job.main_stack = Some(job.limits.memory);
         job.network = exercise.network;
-        job.children = exercise.starts_programs();
+        job.allows_children = exercise.starts_programs();
         limit_output(&mut job, case);
 
         // The program gets the exercise's variables from `[cargo]`, and the seed that fixes the
@@ -153,9 +153,9 @@ impl Testing<'_> {
             .push((child_limits::SEED_VARIABLE.into(), self.seed_of(id)));
         job.env.extend_from_slice(&self.options.env);
 
-        // The last argument of `supervise` is a token that the harness sends back to prove a test's
-        // result. The program of a case has no harness, so any value will do.
-        self.supervise(job, 0)
+        // The program of a case has no harness that could send a token back.
+        let unused_token = 0;
+        self.supervise(job, unused_token)
     }
 
     /// Creates the working directory of `case`, with a copy of the Cargo package without secret

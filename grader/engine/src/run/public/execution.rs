@@ -162,7 +162,7 @@ impl Execution {
         let Some(reply) = &self.reply else {
             return self.describe_crash(subject);
         };
-        if self.is_overdue() {
+        if self.has_own_timeout_expired() {
             // The test's own `#[timeout]` attribute has expired. The panic's message is not shown,
             // because it has the time taken, which varies.
             let detail = "the test exceeded its own `#[timeout]`";
@@ -209,7 +209,7 @@ impl Execution {
     }
 
     /// Returns whether the test ended with the panic of rstest's or ntest's `#[timeout]`.
-    pub(super) fn is_overdue(&self) -> bool {
+    pub(super) fn has_own_timeout_expired(&self) -> bool {
         let Some(reply) = &self.reply else {
             return false;
         };

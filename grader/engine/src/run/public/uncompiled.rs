@@ -43,7 +43,6 @@ pub fn charge_uncompiled(package: &Package, programs: &Programs, checks: &mut [C
     }
 
     // Find the first test program that did not compile at all, or only with some code disabled.
-    // `chargeable_error` returns no error for code that may belong to a test with `#[ignore]`.
     for (&index, built) in &tests.programs {
         // A program of the submission costs only the checks that need the program.
         let listed = &suite.listing.programs[index];

@@ -66,7 +66,7 @@ pub(super) fn linearize<S: Sequential>(
     while let Some(prefix) = search.pop() {
         // A prefix is a valid order of some operations. It is a solution once it contains every
         // operation whose outcome is known.
-        let explains_every_result = is_subset(search.known, prefix.done);
+        let explains_every_result = is_subset(search.with_known_outcome, prefix.done);
         if explains_every_result {
             return Outcome::Linearizable;
         }
@@ -74,11 +74,9 @@ pub(super) fn linearize<S: Sequential>(
             return Outcome::GaveUp;
         }
 
-        // `visit` returns false if an earlier prefix makes this prefix redundant. `expand` queues
-        // the prefixes that are one operation longer.
-        let is_new = search.visit(prefix);
+        let is_new = search.mark_visited(prefix);
         if is_new {
-            search.expand(prefix);
+            search.queue_extensions(prefix);
         }
     }
     Outcome::NotLinearizable(search.best_order())
@@ -91,7 +89,7 @@ struct Search<'a, S: Sequential> {
     /// The indices of the operations, in the order of their returns.
     by_return: Vec<usize>,
     /// The set of operations whose outcome is known.
-    known: u64,
+    with_known_outcome: u64,
     /// For each operation, the set of operations that must take effect before it.
     prerequisites: Vec<u64>,
     states: States<S>,
@@ -122,22 +120,18 @@ impl<'a, S: Sequential> Search<'a, S> {
         let mut by_return: Vec<usize> = (0..history.len()).collect();
         by_return.sort_by_key(|index| history[*index].returned_at);
 
-        // `known` is the bit set of the operations whose outcome is known.
-        //
         // Equal unknown operations are interchangeable, so the search tries them only in the order
-        // of their calls. For each unknown operation, `prerequisites` has the bit set of the equal
-        // ones that must come first.
-        let mut known = 0;
+        // of their calls.
+        let mut with_known_outcome = 0;
         let mut prerequisites = Vec::new();
         for (index, recorded) in history.iter().enumerate() {
             if recorded.returned_at != UNKNOWN {
-                known |= bit(index);
+                with_known_outcome |= bit(index);
             }
             prerequisites.push(earlier_equals(history, index));
         }
 
-        // The bit set `done` is empty, and the initial state has the index 0 in `states`. The empty
-        // prefix will have the index 0 in `expanded`, so it is its own parent.
+        // The empty prefix is expanded first, so it is its own parent.
         let empty = Prefix {
             done: 0,
             state: 0,
@@ -146,13 +140,12 @@ impl<'a, S: Sequential> Search<'a, S> {
         Self {
             history,
             by_return,
-            known,
+            with_known_outcome,
             prerequisites,
             states: States::new(initial),
             visited: HashMap::new(),
             expanded: Vec::new(),
             most_explaining: 0,
-            // The prefixes to try now. Those with one more unknown operation wait in `next_level`.
             level: vec![empty],
             next_level: Vec::new(),
             steps: 0,
@@ -174,8 +167,8 @@ impl<'a, S: Sequential> Search<'a, S> {
     /// - It reached the same state.
     /// - It has the same operations of known outcome.
     /// - Its operations of unknown outcome are a subset of those in `prefix`.
-    fn visit(&mut self, prefix: Prefix) -> bool {
-        let key = (prefix.done & self.known, prefix.state);
+    fn mark_visited(&mut self, prefix: Prefix) -> bool {
+        let key = (prefix.done & self.with_known_outcome, prefix.state);
         let rivals = self.visited.entry(key).or_default();
         self.steps += rivals.len() / TESTS_PER_STEP;
 
@@ -192,7 +185,7 @@ impl<'a, S: Sequential> Search<'a, S> {
     /// A prefix is a valid order of some operations, and its field `done` is the bit set of those
     /// operations. An operation is *pending* if it is not in the prefix. An operation is *unknown*
     /// if its outcome was not observed, so that it may or may not have taken effect.
-    fn expand(&mut self, prefix: Prefix) {
+    fn queue_extensions(&mut self, prefix: Prefix) {
         // Remember the prefix that explains the most results, for the report of a failed search.
         let prefix_index = self.expanded.len();
         self.expanded.push(prefix);
@@ -207,8 +200,7 @@ impl<'a, S: Sequential> Search<'a, S> {
             let recorded = &self.history[index];
 
             // The operation must be pending, and must have been called before any pending operation
-            // returned. Equal unknown operations are interchangeable, so they are tried only in the
-            // order of their calls: `prerequisites` has the earlier ones.
+            // returned.
             let may_be_next = !contains(prefix.done, index)
                 && recorded.called_at <= deadline
                 && is_subset(self.prerequisites[index], prefix.done);
@@ -228,8 +220,7 @@ impl<'a, S: Sequential> Search<'a, S> {
                 parent: prefix_index,
             };
 
-            // `next_level` has the prefixes with one more unknown operation, which are tried later.
-            if contains(self.known, index) {
+            if contains(self.with_known_outcome, index) {
                 self.level.push(longer);
             } else {
                 self.next_level.push(longer);
@@ -238,7 +229,7 @@ impl<'a, S: Sequential> Search<'a, S> {
     }
 
     fn count_known(&self, prefix: Prefix) -> u32 {
-        (prefix.done & self.known).count_ones()
+        (prefix.done & self.with_known_outcome).count_ones()
     }
 
     /// Returns the earliest return time of the operations that are not in `prefix`.

@@ -189,8 +189,6 @@ fn check_equal<L: Protocol>(
         reads.push(start..suffix.len());
     }
 
-    // `case` is one script with the submission's responses. `illustrate` attaches a diagram to a
-    // violation.
     runner.forall(with_suffix(growth, &suffix), |case| {
         compare_reads(case, suffix.len(), &reads, rule)
             .map_err(|violation| replicas.illustrate(case, violation))

@@ -93,12 +93,11 @@ impl Writes {
         key: &str,
         shown: Option<u32>,
     ) -> Result<(), Violation> {
-        // Writes are identified by the indices of their steps. `heard` holds the writes of `key`
-        // that have reached the replica.
-        let heard = self.heard(replica, key);
+        // Writes are identified by the indices of their steps.
+        let received_writes = self.heard(replica, key);
         let revealed = match shown {
-            Some(value) => Some(self.find_winning_value(step, &heard, value)?),
-            None => self.find_winning_removal(step, &heard)?,
+            Some(value) => Some(self.find_winning_value(step, &received_writes, value)?),
+            None => self.find_winning_removal(step, &received_writes)?,
         };
         let Some(winner) = revealed else {
             // The key has no writes, or the read does not show which removal won.
@@ -108,7 +107,7 @@ impl Writes {
         // Record that the winner overrides each other write that the replica has received, unless
         // the opposite order is already established. A removal of a key that may have been absent
         // is skipped, because an implementation may ignore it.
-        for loser in heard {
+        for loser in received_writes {
             if loser == winner || self.kind(loser) == Write::PerhapsRemoval {
                 continue;
             }

@@ -42,8 +42,7 @@ impl BlockingCall {
     pub(super) fn read(task: &Path, age: Duration, has_children: bool) -> Option<Self> {
         let (number, arguments) = read_syscall(task)?;
 
-        // `poll_timeout` recognizes the calls that wait for file descriptors, such as `epoll_wait`.
-        if let Some(timeout) = poll_timeout(number, arguments, has_children) {
+        if let Some(timeout) = timeout_of_io_wait(number, arguments, has_children) {
             return Some(Self {
                 remaining: timeout.remaining(task, age)?,
                 waits_for_io: true,
@@ -101,7 +100,11 @@ fn read_syscall(task: &Path) -> Option<(libc::c_long, [u64; 4])> {
 }
 
 /// Returns the timeout of a call that waits for descriptors, or `None` for any other call.
-fn poll_timeout(number: libc::c_long, arguments: [u64; 4], has_children: bool) -> Option<Timeout> {
+fn timeout_of_io_wait(
+    number: libc::c_long,
+    arguments: [u64; 4],
+    has_children: bool,
+) -> Option<Timeout> {
     match number {
         libc::SYS_epoll_pwait => Some(Timeout::Millis(arguments[3])),
         #[cfg(target_arch = "x86_64")]

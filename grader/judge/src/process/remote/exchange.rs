@@ -61,8 +61,7 @@ impl<L: Protocol> Remote<L> {
         let process = match self.ensure_process() {
             Ok(process) => process,
             Err(error) => {
-                // The host could not start a runner. The caller learns the cause from `self.fault`.
-                self.fault.get_or_insert(error);
+                self.host_fault.get_or_insert(error);
                 return Exchange {
                     completed: Vec::new(),
                     failure: Some(Transcript::invalid()),
@@ -116,7 +115,7 @@ impl<L: Protocol> Remote<L> {
             failure = Some(Transcript::terminated(Vec::new(), termination));
         }
 
-        self.terminated = failure.is_some();
+        self.has_last_script_terminated = failure.is_some();
         Exchange { completed, failure }
     }
 
@@ -181,7 +180,7 @@ impl<L: Protocol> Remote<L> {
             Err(error) => match process.diagnose(error) {
                 Ok(termination) => return Err(termination),
                 Err(host_fault) => {
-                    self.fault = Some(host_fault);
+                    self.host_fault = Some(host_fault);
                     return Err(Termination::InvalidReply);
                 }
             },
@@ -192,7 +191,7 @@ impl<L: Protocol> Remote<L> {
         // - has an answer, or ends the script
         // - carries this runner's nonce (a random token) and this script's number
         // - stays within the script's number of steps and the batch's size limit
-        // - has no answer after a step that failed to return (`is_in_order`)
+        // - has no answer after a step that failed to return
         let makes_progress = reply.done || !reply.answers.is_empty();
         let is_awaited = reply.nonce == process.nonce() && reply.script == script.number;
         let fits_script = answers.len() + reply.answers.len() <= script.steps.len();
@@ -243,7 +242,7 @@ impl<L: Protocol> Remote<L> {
         };
 
         // Time the reference to get the real limits. Subtract the first wait from the limit that
-        // was exceeded: CPU time for `Busy`, and elapsed time for `Idle`.
+        // was exceeded.
         let reference_cost = reference.time_step(script, step);
         let mut remaining = self.hangs.timeouts(full, reference_cost);
         if hang == Hang::Busy {

@@ -58,7 +58,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
             is_dry: plain_log.is_none(),
             ..schedule
         });
-        self.subject.begin();
+        self.subject.reset_total_time();
         let transcript = self.subject.run(&script);
         log_of::<L>(&transcript).or(plain_log)
     }

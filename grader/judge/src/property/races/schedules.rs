@@ -13,7 +13,7 @@ const FIRST_POINTS: usize = 256;
 const LATER_POINTS: usize = 48;
 
 /// Returns the schedule in which the thread `first` runs to its end before the other starts.
-pub(super) fn sequential(first: usize) -> Schedule {
+pub(super) fn sequential_from(first: usize) -> Schedule {
     Schedule {
         is_reversed: first == 1,
         ..Schedule::default()

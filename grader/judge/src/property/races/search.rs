@@ -6,7 +6,7 @@ use runner::Protocol;
 use runner::schedule::{Log, Schedule};
 
 use super::race::{Oracle, Race, log_of, schedule_of};
-use super::schedules::{choose_points, is_sequential, preempt, sequential, spread};
+use super::schedules::{choose_points, is_sequential, preempt, sequential_from, spread};
 use crate::property::failure::{Failure, Fault};
 use crate::property::search::{BATCH, NOTHING_RAN};
 use crate::property::{Property, PropertyRunner, Verdict};
@@ -77,29 +77,28 @@ impl<L: Protocol> PropertyRunner<'_, L> {
     /// A race is a script in which two threads each run an operation, and a schedule says where the
     /// threads are preempted. The `preferred` schedule is tried early.
     fn try_races(&mut self, races: &[Race<'_, L>], preferred: Option<Schedule>) -> Searched<()> {
-        let mut doubles = Vec::new();
+        let mut double_preemptions = Vec::new();
         for race in races {
             let untried = self.try_up_to_one_preemption(race, preferred)?;
             for schedule in untried {
-                doubles.push(DoubleSchedule {
+                double_preemptions.push(DoubleSchedule {
                     race_number: race.number,
                     schedule,
                 });
             }
         }
 
-        // Choose evenly spaced indices into `doubles`, the schedules with two preemptions.
-        let sample = spread(doubles.len(), MAX_DOUBLE_SCHEDULES);
+        let sample = spread(double_preemptions.len(), MAX_DOUBLE_SCHEDULES);
         for race in races {
             let mut schedules = Vec::new();
             for &index in &sample {
-                if doubles[index].race_number == race.number {
-                    schedules.push(doubles[index].schedule);
+                if double_preemptions[index].race_number == race.number {
+                    schedules.push(double_preemptions[index].schedule);
                 }
             }
 
             // Each race gets a new allowance of time.
-            self.subject.begin();
+            self.subject.reset_total_time();
             self.run_schedules(race, &schedules)?;
         }
         Ok(())
@@ -121,11 +120,9 @@ impl<L: Protocol> PropertyRunner<'_, L> {
             return Err(faulty_check("a script must have exactly one race step"));
         }
 
-        // `begin` resets the limit on the total time of the scripts. `sequential(n)` is the
-        // schedule that runs the thread `n` to its end before the other starts. Each run returns a
-        // log of how the threads ran.
-        self.subject.begin();
-        let sequential_logs = self.run_schedules(race, &[sequential(0), sequential(1)])?;
+        self.subject.reset_total_time();
+        let sequential_logs =
+            self.run_schedules(race, &[sequential_from(0), sequential_from(1)])?;
 
         // A program that is not instrumented ignores preemptions, so races cannot be checked.
         if sequential_logs.iter().any(|log| !log.is_controlled) {
@@ -138,15 +135,13 @@ impl<L: Protocol> PropertyRunner<'_, L> {
             self.run_schedules(race, &[schedule])?;
         }
 
-        let mut doubles = Vec::new();
+        let mut double_preemptions = Vec::new();
         for (first, log) in sequential_logs.iter().enumerate() {
             // A thread can be preempted before each of its atomic operations, called points.
-            // `try_preempting` preempts the thread `first` at its points, and returns the schedules
-            // that add a second preemption.
             let point_count = log.points[first] as usize;
-            doubles.extend(self.try_preempting(race, first, point_count)?);
+            double_preemptions.extend(self.try_preempting(race, first, point_count)?);
         }
-        Ok(doubles)
+        Ok(double_preemptions)
     }
 
     /// Runs a race between two threads under the schedules in which the thread `first` (0 or 1)
@@ -165,26 +160,25 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         // only where they block.
         let first_points = choose_points(point_count + 1);
 
-        // `singles` are the schedules with one preemption. Late points are tried first, so that a
-        // reported preemption is just before the line that uses a stale value.
-        let mut singles = Vec::new();
+        // Late points are tried first, so that a reported preemption is just before the line that
+        // uses a stale value.
+        let mut single_preemptions = Vec::new();
         for point in first_points.into_iter().rev() {
-            singles.push(preempt(sequential(first), first, point));
+            single_preemptions.push(preempt(sequential_from(first), first, point));
         }
-        let logs = self.run_schedules(race, &singles)?;
+        let logs = self.run_schedules(race, &single_preemptions)?;
 
-        // `doubles` add a preemption of the second thread. The log of each run says how many points
-        // that thread had.
+        // Add a preemption of the second thread at the points that each run has logged.
         let second = 1 - first;
-        let mut doubles = Vec::new();
-        for (single, log) in singles.into_iter().zip(logs) {
+        let mut double_preemptions = Vec::new();
+        for (single, log) in single_preemptions.into_iter().zip(logs) {
             // Skip point 0, where the second thread would yield before it has done anything.
             let points = choose_points(log.points[second] as usize);
             for point in points.into_iter().skip(1) {
-                doubles.push(preempt(single, second, point));
+                double_preemptions.push(preempt(single, second, point));
             }
         }
-        Ok(doubles)
+        Ok(double_preemptions)
     }
 
     /// Runs a race between two threads under each of `schedules`, which say where the threads are
@@ -275,11 +269,13 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         }
 
         // Repeat the sequential runs, with each thread going first, unless that was done before.
-        // These runs record their results in `race.orders`, which then shows the results that vary
-        // even without preemption.
+        // These runs show the results that vary even without preemption.
         let sequential_runs = race.orders.borrow().runs();
         if sequential_runs < 2 * ORDER_RUNS {
-            self.run_schedules(race, &[sequential(0), sequential(1)].repeat(ORDER_RUNS))?;
+            self.run_schedules(
+                race,
+                &[sequential_from(0), sequential_from(1)].repeat(ORDER_RUNS),
+            )?;
         }
 
         // Check the failed run again. The oracle now ignores the results that vary.

@@ -26,13 +26,12 @@ pub(in crate::property) fn shrink_calls<L: Protocol>(
     script: Vec<Call>,
     cases: u32,
 ) -> Failure<L> {
-    // `best` is the smallest failure so far, and `prefix_len` protects the first step. The `domain`
-    // of valid arguments stays empty, because generators give only valid arguments.
+    // The domain stays empty, because generators give only valid arguments.
     let mut shrinker = Shrinker {
         run_script,
         runs_left: allowed_runs(&failure, cases),
-        best: failure,
-        prefix_len: 1,
+        smallest: failure,
+        fixed_prefix_len: 1,
         suffix: &[],
         domain: ArgumentDomain::default(),
         tried: HashSet::new(),
@@ -42,10 +41,10 @@ pub(in crate::property) fn shrink_calls<L: Protocol>(
     shrinker.remove_chunks();
 
     // With smaller arguments, a slow call may exceed only the shorter limits of shrinking.
-    if shrinker.best.fault.is_timeout() {
-        return shrinker.best;
+    if shrinker.smallest.fault.is_timeout() {
+        return shrinker.smallest;
     }
-    let mut script = keep_calls_of(&shrinker.best.script, script, signatures);
+    let mut script = keep_calls_of(&shrinker.smallest.script, script, signatures);
 
     // Equal arguments, such as a key that is inserted and then removed, may fail only while they
     // are equal. So first simplify them together, and then each argument alone.
@@ -62,7 +61,7 @@ pub(in crate::property) fn shrink_calls<L: Protocol>(
     // Simpler arguments can make more steps unnecessary.
     shrinker.truncate_after_fault();
     shrinker.remove_chunks();
-    shrinker.best
+    shrinker.smallest
 }
 
 /// Returns those of `calls` that are still among the `steps` of a shortened script.
@@ -118,7 +117,7 @@ impl<L: Protocol> Shrinker<'_, L> {
         let mut still_fails = true;
         for _ in 0..MAX_CANDIDATES {
             // A simpler argument can make the script end before this call.
-            if self.runs_left == 0 || first_call >= self.best.script.len() {
+            if self.runs_left == 0 || first_call >= self.smallest.script.len() {
                 return;
             }
             let Some(simpler) = simplifier.propose(still_fails) else {
@@ -134,8 +133,8 @@ impl<L: Protocol> Shrinker<'_, L> {
             }
             candidate[first_call].arguments[first_argument] = simpler;
 
-            let steps = signatures.to_steps(&candidate[..self.best.script.len()]);
-            still_fails = steps == self.best.script || self.try_candidate(&steps);
+            let steps = signatures.to_steps(&candidate[..self.smallest.script.len()]);
+            still_fails = steps == self.smallest.script || self.try_candidate(&steps);
             if still_fails {
                 *script = candidate;
             }

@@ -88,7 +88,7 @@ impl Subject<Script> for Faulty {
         vec![self.answer(number)]
     }
 
-    fn begin(&mut self) {
+    fn reset_total_time(&mut self) {
         self.is_out_of_time = false;
     }
 }

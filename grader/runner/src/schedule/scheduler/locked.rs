@@ -93,7 +93,6 @@ impl Locked {
             if state.turn == Some(thread) {
                 return (self, timed_out);
             }
-            // `progress` grows whenever the running thread calls the scheduler.
             if state.progress != last_progress {
                 last_progress = state.progress;
                 polls_without_progress = 0;
@@ -117,9 +116,8 @@ impl Locked {
                 None => state.give(thread),
                 Some(running) if polls_without_progress >= STALL_POLLS => {
                     // The running thread may be in a blocking call that the scheduler cannot see.
-                    // `Outside` is the status of a thread in such a call.
                     state.record.stalled = true;
-                    self.update(|state| state.suspend(running, Status::Outside));
+                    self.update(|state| state.suspend(running, Status::InBlockingCall));
                 }
                 Some(_) => {
                     polls_without_progress += 1;

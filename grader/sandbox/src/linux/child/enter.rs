@@ -20,7 +20,7 @@ use nix::unistd::{
     Gid, Uid, dup2_stdin, dup2_stdout, getpgrp, getpid, setgroups, setresgid, setresuid, setsid,
 };
 
-use super::error::{ChildError, Result, step};
+use super::error::{ChildError, Result, in_step};
 use super::namespaces::Namespaces;
 use super::rlimits::Rlimit;
 use super::seccomp::Rights;
@@ -79,10 +79,9 @@ fn exec_program(
     // An earlier job may have removed the permissions of the working directory.
     restore_owner_permissions(&policy.dir);
 
-    // List the paths that the job may access, for the layers that restrict files. `resolved`
-    // follows the symlinks in the program's parent directories.
+    // List the paths that the job may access, for the layers that restrict files.
     let (given_program, args) = command.split_first().ok_or(ChildError::NoProgram)?;
-    let program = view::resolved(Path::new(given_program));
+    let program = view::resolve_parent_symlinks(Path::new(given_program));
     let restricts_files = policy.isolation.namespaces.is_some() || policy.isolation.landlock;
     let allowed_paths = if restricts_files {
         view::allowed_paths(policy, &program)
@@ -90,9 +89,8 @@ fn exec_program(
         Vec::new()
     };
 
-    // `step` makes a function that adds the name of the failed step to an error.
     if let Some(group) = &policy.group {
-        group.join().map_err(step("join the control group"))?;
+        group.join().map_err(in_step("join the control group"))?;
     }
     // A job is confined unless the sandbox is turned off.
     if policy.confined {
@@ -103,36 +101,36 @@ fn exec_program(
     let (task_limit, other_limits): (Vec<_>, Vec<_>) = rlimits::of(policy)
         .into_iter()
         .partition(Rlimit::is_on_tasks);
-    rlimits::apply(&other_limits).map_err(step("limit resources"))?;
+    rlimits::apply(&other_limits).map_err(in_step("limit resources"))?;
     enter_namespaces_and_change_user(policy, &program, &allowed_paths)?;
-    rlimits::apply(&task_limit).map_err(step("limit resources"))?;
+    rlimits::apply(&task_limit).map_err(in_step("limit resources"))?;
 
     env::set_current_dir(&policy.dir)
-        .map_err(step(&format!("enter `{}`", policy.dir.display())))?;
+        .map_err(in_step(&format!("enter `{}`", policy.dir.display())))?;
     if policy.confined {
-        prctl::set_no_new_privs().map_err(step("set no-new-privs"))?;
+        prctl::set_no_new_privs().map_err(in_step("set no-new-privs"))?;
     }
 
-    prctl::set_pdeathsig(Signal::SIGKILL).map_err(step("set the parent-death signal"))?;
+    prctl::set_pdeathsig(Signal::SIGKILL).map_err(in_step("set the parent-death signal"))?;
     // The signal never comes if the parent died before it was set.
     if !is_parent_alive(policy, original_parent, error_pipe.as_ref())? {
         return Err(ChildError::ParentExited);
     }
     SigSet::empty()
         .thread_set_mask()
-        .map_err(step("unblock signals"))?;
+        .map_err(in_step("unblock signals"))?;
 
     let mut command = program_command(policy, &program, args);
     if policy.isolation.landlock {
-        landlock::restrict(&allowed_paths, policy.network).map_err(step("apply Landlock rules"))?;
+        landlock::restrict(&allowed_paths, policy.network)
+            .map_err(in_step("apply Landlock rules"))?;
     }
     if policy.isolation.seccomp {
-        seccomp::restrict(Rights::of(policy)).map_err(step("filter system calls"))?;
+        seccomp::restrict(Rights::of(policy)).map_err(in_step("filter system calls"))?;
     }
 
-    // `exec` returns only if it fails.
     let error = command.exec();
-    Err(step(&format!("start `{}`", program.display()))(error))
+    Err(in_step(&format!("start `{}`", program.display()))(error))
 }
 
 /// Closes all file descriptors except the standard streams and the job's channel (descriptors 3 and
@@ -172,7 +170,7 @@ fn move_stdio_to_channel() -> Result<()> {
         "everything from 3 on was closed"
     );
 
-    let null = descriptors::null().map_err(step("open /dev/null"))?;
+    let null = descriptors::null().map_err(in_step("open /dev/null"))?;
     dup2_stdin(&null)?;
     dup2_stdout(&null)?;
     Ok(())
@@ -211,20 +209,20 @@ fn enter_namespaces_and_change_user(
         // The mounts are made after the change of user, and that user may be unable to traverse the
         // parents of the directory tree that holds the program. Enter the tree now, so that it can
         // be mounted as `.` later.
-        config.entered = tree_of(program, allowed_paths);
-        if let Some(tree) = config.entered {
+        config.working_directory = tree_of(program, allowed_paths);
+        if let Some(tree) = config.working_directory {
             env::set_current_dir(tree)?;
         }
     }
 
     if namespace_creator == Some(Owner::Root) {
-        namespaces::enter(Owner::Root, &config).map_err(step("enter namespaces"))?;
+        namespaces::enter(Owner::Root, &config).map_err(in_step("enter namespaces"))?;
     }
     if let Some(uid) = policy.uid {
-        change_user(uid).map_err(step("change user"))?;
+        change_user(uid).map_err(in_step("change user"))?;
     }
     if namespace_creator == Some(Owner::User) {
-        namespaces::enter(Owner::User, &config).map_err(step("enter namespaces"))?;
+        namespaces::enter(Owner::User, &config).map_err(in_step("enter namespaces"))?;
     }
     Ok(())
 }
@@ -243,7 +241,7 @@ fn new_session() -> Result<()> {
         Ok(_) => Ok(()),
         // `setsid` fails if the caller already made this process a group leader.
         Err(_) if getpgrp() == getpid() => Ok(()),
-        Err(error) => Err(step("start a session")(error)),
+        Err(error) => Err(in_step("start a session")(error)),
     }
 }
 

@@ -68,7 +68,7 @@ impl From<Errno> for ChildError {
 }
 
 /// Returns a function that prefixes an error with the name of the failed step.
-pub(super) fn step<E: Into<ChildError>>(name: &str) -> impl FnOnce(E) -> ChildError {
+pub(super) fn in_step<E: Into<ChildError>>(name: &str) -> impl FnOnce(E) -> ChildError {
     move |error| ChildError::Step {
         name: name.to_owned(),
         source: Box::new(error.into()),

@@ -30,17 +30,15 @@ impl Init {
     /// process. Returns `None` if `policy`, the job's sandbox settings, gives the job no PID
     /// namespace.
     pub(super) fn start(policy: &Policy) -> Result<Option<Self>> {
-        // `root_or_user` says whether the namespace is created with root's privileges or inside a
-        // new user namespace.
-        let Some(root_or_user) = policy.pid_namespace() else {
+        let Some(namespace_owner) = policy.pid_namespace() else {
             return Ok(None);
         };
-        namespaces::separate_processes(root_or_user)?;
+        namespaces::separate_processes(namespace_owner)?;
         // Keep a job of the same user from tracing this process.
         prctl::set_dumpable(false)?;
 
-        // The init process is another instance of this executable, which reads its role from
-        // `stage`. It needs neither the job's environment nor the paths that the job may read.
+        // The init process is another instance of this executable. It needs neither the job's
+        // environment nor the paths that the job may read.
         let init_policy = Policy {
             stage: Stage::Init,
             env: Vec::new(),
@@ -52,8 +50,7 @@ impl Init {
         // closed. That happens when the returned value is dropped, or when this process dies.
         let (read_end, write_end) = pipe2(OFlag::O_CLOEXEC)?;
         let null = OwnedFd::from(descriptors::null()?);
-        // Each descriptor is paired with the number that it gets in the init process, which expects
-        // the pipe at the number `CONTROL`.
+        // Each descriptor is paired with the number that it gets in the init process.
         let mut inherited = vec![(read_end, CONTROL)];
         for number in [STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO] {
             inherited.push((null.try_clone()?, number));

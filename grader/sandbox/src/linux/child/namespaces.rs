@@ -10,7 +10,7 @@ use nix::sched::{CloneFlags, unshare};
 use nix::sys::prctl;
 use nix::unistd::{getegid, geteuid};
 
-use super::error::{Result, step};
+use super::error::{Result, in_step};
 use super::view::AllowedPath;
 use crate::Network;
 use crate::linux::protocol::{Channel, Owner, Policy};
@@ -28,7 +28,7 @@ pub(super) struct Namespaces<'a> {
     ///
     /// The directory must be this process's working directory. In a new mount namespace, there is
     /// no other way to reach the directory.
-    pub(crate) entered: Option<&'a Path>,
+    pub(crate) working_directory: Option<&'a Path>,
     /// The network access of the job's network namespace, or `None` if the job needs no such
     /// namespace. A network namespace is slow to create, and unnecessary when seccomp denies all
     /// sockets.
@@ -69,7 +69,7 @@ impl<'a> Namespaces<'a> {
 
         Self {
             allowed_paths,
-            entered: None,
+            working_directory: None,
             network: needs_network_namespace.then_some(policy.network),
             processes: isolation.processes,
             has_only_descriptors: proc.is_none() && !policy.starts_programs() && !has_channel,
@@ -89,11 +89,11 @@ pub(super) fn enter(owner: Owner, config: &Namespaces<'_>) -> Result<()> {
     if owner == Owner::User && !config.processes {
         become_user_of_namespace(namespaces)?;
     } else {
-        unshare(namespaces).map_err(step("unshare"))?;
+        unshare(namespaces).map_err(in_step("unshare"))?;
     }
 
     if config.network == Some(Network::Loopback) {
-        loopback::bring_up().map_err(step("bring up the loopback interface"))?;
+        loopback::bring_up().map_err(in_step("bring up the loopback interface"))?;
     }
     mounts::change_root(config)?;
 
@@ -133,7 +133,7 @@ fn enter_user_namespace(namespaces: CloneFlags, user: u32, group: u32) -> Result
 
     // Only a dumpable process owns its files in `/proc`.
     prctl::set_dumpable(true)?;
-    unshare(CloneFlags::CLONE_NEWUSER | namespaces).map_err(step("unshare"))?;
+    unshare(CloneFlags::CLONE_NEWUSER | namespaces).map_err(in_step("unshare"))?;
 
     // An unprivileged process must give up `setgroups` before it may map its group.
     write_own("setgroups", "deny")?;
@@ -142,5 +142,5 @@ fn enter_user_namespace(namespaces: CloneFlags, user: u32, group: u32) -> Result
 }
 
 fn write_own(file: &str, text: &str) -> Result<()> {
-    fs::write(format!("/proc/self/{file}"), text).map_err(step(file))
+    fs::write(format!("/proc/self/{file}"), text).map_err(in_step(file))
 }

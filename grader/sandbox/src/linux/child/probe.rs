@@ -14,7 +14,7 @@ use nix::sys::wait::{WaitStatus, waitpid};
 use nix::time::ClockId;
 use nix::unistd::geteuid;
 
-use super::error::{ChildError, INTERNAL_ERROR, Result, step};
+use super::error::{ChildError, INTERNAL_ERROR, Result, in_step};
 use super::namespaces::{self, Namespaces};
 use super::rlimits::Rlimit;
 use super::{descriptors, enter, landlock, rlimits, seccomp, sys, view};
@@ -45,7 +45,7 @@ pub(super) fn main(policy: &Policy) -> u8 {
     let Some(owner) = policy.pid_namespace() else {
         return probe_here(&policy);
     };
-    match probe_in_pid_namespace(&policy, owner).map_err(step("cannot create a PID namespace")) {
+    match probe_in_pid_namespace(&policy, owner).map_err(in_step("cannot create a PID namespace")) {
         Ok(()) => 0,
         // The other layers may work without namespaces.
         Err(error) => print(&try_other_layers(&policy, rlimits::of(&policy), Err(error))),
@@ -113,12 +113,11 @@ fn try_other_layers(policy: &Policy, limits: Vec<Rlimit>, namespaces: Result<Own
     let landlock;
     let seccomp;
 
-    // Landlock and seccomp require no-new-privileges. `with_message` turns an error into text for
-    // the grader.
+    // Landlock and seccomp require no-new-privileges.
     match drop_privileges(policy) {
         Ok(()) => {
-            landlock = with_message(landlock::restrict(&allowed_paths, Network::None));
-            seccomp = with_message(try_seccomp());
+            landlock = stringify_error(landlock::restrict(&allowed_paths, Network::None));
+            seccomp = stringify_error(try_seccomp());
         }
         Err(error) => {
             landlock = Err(error.to_string());
@@ -132,7 +131,7 @@ fn try_other_layers(policy: &Policy, limits: Vec<Rlimit>, namespaces: Result<Own
         None => Err("the group cannot be joined".to_owned()),
     };
     Support {
-        namespaces: with_message(namespaces),
+        namespaces: stringify_error(namespaces),
         landlock,
         seccomp,
         group,
@@ -142,7 +141,7 @@ fn try_other_layers(policy: &Policy, limits: Vec<Rlimit>, namespaces: Result<Own
 }
 
 /// Converts a result to the form in which it is sent to the grader.
-fn with_message<T>(result: Result<T>) -> Result<T, String> {
+fn stringify_error<T>(result: Result<T>) -> Result<T, String> {
     result.map_err(|error| error.to_string())
 }
 

@@ -5,7 +5,7 @@ use std::{fs, io};
 use nix::sys::resource::{Resource, getrlimit, setrlimit};
 use procfs::KernelVersion;
 
-use super::error::{Result, step};
+use super::error::{Result, in_step};
 use crate::Profile;
 use crate::linux::protocol::{ADDRESS_SPACE, DATA, Owner, Policy};
 use crate::linux::users;
@@ -133,7 +133,7 @@ fn of_untrusted(policy: &Policy) -> [Rlimit; 9] {
 /// when it was probed.
 pub(super) fn apply(limits: &[Rlimit]) -> Result<()> {
     for limit in limits {
-        limit.set().map_err(step(limit.layer))?;
+        limit.set().map_err(in_step(limit.layer))?;
     }
     Ok(())
 }

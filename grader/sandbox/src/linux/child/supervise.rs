@@ -16,7 +16,7 @@ use nix::sys::signal::{Signal, kill, killpg};
 use nix::sys::wait::{Id, WaitPidFlag, WaitStatus, waitid, waitpid};
 use nix::unistd::{Pid, dup2_stderr, dup2_stdin, dup2_stdout, getpid, pipe2, setsid};
 
-use super::error::{ChildError, INTERNAL_ERROR, Result, step};
+use super::error::{ChildError, INTERNAL_ERROR, Result, in_step};
 use super::init::Init;
 use super::oom::OomCounters;
 use super::sigchld::ChildSignals;
@@ -41,9 +41,6 @@ const MAX_ERROR_BYTES: u64 = 4096;
 /// and enforces the job's limits. Sends the program's process ID, and at the end a report, to the
 /// grader on the control socket.
 pub(super) fn main(policy: Policy, command: &[OsString]) -> ExitCode {
-    // Take the file descriptors that the grader has passed: the `control` socket, the `lock` file
-    // that reserves the job's user ID and control group, and the `channel` over which the program
-    // exchanges messages.
     let Inherited {
         mut control,
         lock,
@@ -64,8 +61,7 @@ pub(super) fn main(policy: Policy, command: &[OsString]) -> ExitCode {
     };
     let _ = control.write_all(&pid.to_be_bytes());
 
-    // `watch` waits for the end of the job, and kills its remaining processes.
-    let report = match started.and_then(|supervisor| supervisor.watch(&control)) {
+    let report = match started.and_then(|supervisor| supervisor.wait_and_clean_up(&control)) {
         Ok(report) => report,
         Err(error) => Report::unmeasured(End::Failed(error.to_string())),
     };
@@ -143,15 +139,12 @@ impl Supervisor {
         control: &UnixStream,
         channel: Vec<(OwnedFd, RawFd)>,
     ) -> Result<Self> {
-        // `become_supervisor` makes this process adopt the job's orphans. `kill_leftovers` kills
-        // processes that an earlier job has left under the same user or control group. The
-        // out-of-memory counters are read now, to be compared at the end.
         become_supervisor()?;
         let child_signals = ChildSignals::open()?;
         kill_leftovers(&policy)?;
         let oom_before = OomCounters::read(&policy);
 
-        let init = Init::start(&policy).map_err(step("create a PID namespace"))?;
+        let init = Init::start(&policy).map_err(in_step("create a PID namespace"))?;
         // Tell the child whether it runs in a PID namespace.
         policy.isolation.processes = init.is_some();
 
@@ -224,7 +217,7 @@ impl Supervisor {
     /// Waits for the end of the job, kills its remaining processes, and returns the report on how
     /// the job ended and what it used. `control` is the socket on which the grader can ask for the
     /// job to be stopped.
-    fn watch(mut self, control: &UnixStream) -> Result<Report> {
+    fn wait_and_clean_up(mut self, control: &UnixStream) -> Result<Report> {
         let observed_end = self.wait_for_end(control)?;
         let wall = self.started.elapsed();
 
@@ -343,13 +336,13 @@ fn become_supervisor() -> Result<()> {
     match prctl::set_child_subreaper(true) {
         // Older versions of gVisor lack the call, which the probe reports.
         Ok(()) | Err(Errno::EINVAL) => {}
-        Err(error) => return Err(step("adopt orphans")(error)),
+        Err(error) => return Err(in_step("adopt orphans")(error)),
     }
 
     // Keep a job of the same user from tracing this process.
     prctl::set_dumpable(false)?;
     // Ctrl-C must reach only the grader, so that the supervisor survives to clean up.
-    setsid().map_err(step("start a session"))?;
+    setsid().map_err(in_step("start a session"))?;
     Ok(())
 }
 
@@ -357,7 +350,8 @@ fn become_supervisor() -> Result<()> {
 /// group, if that job's supervisor was killed.
 fn kill_leftovers(policy: &Policy) -> Result<()> {
     if let Some(uid) = policy.uid {
-        kill::kill_by_uid_and_wait(uid, KILL_TIMEOUT).map_err(step("kill leftover processes"))?;
+        kill::kill_by_uid_and_wait(uid, KILL_TIMEOUT)
+            .map_err(in_step("kill leftover processes"))?;
     }
     if let Some(group) = &policy.group {
         group.kill();

@@ -76,9 +76,15 @@ pub(super) enum Access {
 pub(super) fn allowed_paths(policy: &Policy, program: &Path) -> Vec<AllowedPath> {
     let mut allowed_paths = system_paths(policy);
     for path in &policy.reads {
-        allowed_paths.push(AllowedPath::new(resolved(Path::new(path)), Access::Read));
+        allowed_paths.push(AllowedPath::new(
+            resolve_parent_symlinks(Path::new(path)),
+            Access::Read,
+        ));
     }
-    allowed_paths.push(AllowedPath::new(resolved(program), Access::Read));
+    allowed_paths.push(AllowedPath::new(
+        resolve_parent_symlinks(program),
+        Access::Read,
+    ));
     allowed_paths.push(AllowedPath::new(&policy.dir, Access::Write));
 
     allowed_paths.retain(|allowed| allowed.path.symlink_metadata().is_ok());
@@ -111,7 +117,7 @@ fn system_paths(policy: &Policy) -> Vec<AllowedPath> {
 }
 
 /// Resolves the symlinks in a path's parent directories, which the job's root may not contain.
-pub(super) fn resolved(path: &Path) -> PathBuf {
+pub(super) fn resolve_parent_symlinks(path: &Path) -> PathBuf {
     let parent = path.parent().and_then(|parent| parent.canonicalize().ok());
     match (parent, path.file_name()) {
         (Some(parent), Some(name)) => parent.join(name),

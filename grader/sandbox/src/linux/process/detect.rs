@@ -42,8 +42,6 @@ impl ProcessSandbox {
         self.layers.add("no-new-privileges", LayerState::Active);
         self.layers.add("user", user_state);
 
-        // `add_probed` records namespaces, Landlock and seccomp. `shared_proc` says that namespaces
-        // work only with the host's `/proc`.
         self.isolation = self.layers.add_probed(&support, shared_proc, without);
         self.layers.add("cgroup", cgroup_state);
 
@@ -131,8 +129,8 @@ impl ProcessSandbox {
             None => None,
         };
 
-        // This job is never run: it only provides the sandbox settings (`policy`) for the probe.
-        // Any existing directory will do, because nothing is written there.
+        // This job is never run: it only provides the policy for the probe. Any existing directory
+        // will do, because nothing is written there.
         let job = Job::new(
             &self.executable,
             "/usr",

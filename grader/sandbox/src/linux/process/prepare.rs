@@ -63,8 +63,9 @@ impl ProcessSandbox {
     /// Returns the sandbox's control groups if `job` needs a group, which it does if it can fork or
     /// can reserve more memory than it may use. Otherwise rlimits are enough, and the job saves the
     /// 8 ms that joining a group can take.
-    fn groups_for(&self, job: &Job) -> Option<&Cgroups> {
-        let may_fork = job.profile == Profile::Compile || job.children || !self.isolation.seccomp;
+    fn groups_if_needed(&self, job: &Job) -> Option<&Cgroups> {
+        let may_fork =
+            job.profile == Profile::Compile || job.allows_children || !self.isolation.seccomp;
         if may_fork || job.limits.stacks > 0 {
             self.cgroups.as_ref()
         } else {
@@ -78,7 +79,7 @@ impl ProcessSandbox {
         lease: Option<&Lease>,
         job: &Job,
     ) -> Result<(), SandboxError> {
-        let (Some(groups), Some(lease)) = (self.groups_for(job), lease) else {
+        let (Some(groups), Some(lease)) = (self.groups_if_needed(job), lease) else {
             return Ok(());
         };
         groups
@@ -107,8 +108,7 @@ impl ProcessSandbox {
             self.isolation
         };
 
-        // `groups_for` returns `None` if the job needs no control group.
-        let group = match (self.groups_for(job), lease) {
+        let group = match (self.groups_if_needed(job), lease) {
             (Some(groups), Some(lease)) => Some(groups.group(lease.slot())),
             _ => None,
         };
@@ -123,7 +123,7 @@ impl ProcessSandbox {
             profile: job.profile,
             reads: job.reads.iter().map(OsString::from).collect(),
             network: job.network,
-            children: job.children,
+            children: job.allows_children,
             confined: self.mode != SandboxMode::Off,
             refused_limits: self.refused_limits.clone(),
             isolation,

@@ -35,21 +35,23 @@ pub(super) fn find_difference(outputs: &Outputs<'_>) -> Option<Difference> {
     let lines = outputs.split_lines(outputs.actual);
     let blocks = Vec::from_iter(patterns.split(|line| *line == ANY_LINES));
 
-    // `pattern_row` is the first row of the block, and `next_row` the first unused row of `lines`.
     let mut pattern_row = 0;
-    let mut next_row = 0;
+    let mut first_unused_row = 0;
     for (index, block) in blocks.iter().enumerate() {
         // The first block starts the output, and the last block ends it. Any other block takes its
         // earliest place, which leaves the most lines for the later blocks.
-        let last_lines_start = lines.len().saturating_sub(block.len()).max(next_row);
+        let last_lines_start = lines
+            .len()
+            .saturating_sub(block.len())
+            .max(first_unused_row);
         let is_last = index + 1 == blocks.len();
         let starts = if index == 0 {
             0..=0
         } else if is_last {
             // The block may go on into empty lines, which were dropped from the end of the output.
-            last_lines_start..=lines.len().max(next_row)
+            last_lines_start..=lines.len().max(first_unused_row)
         } else {
-            next_row..=lines.len().max(next_row)
+            first_unused_row..=lines.len().max(first_unused_row)
         };
         let is_searched = !is_last && starts.start() != starts.end();
 
@@ -63,14 +65,14 @@ pub(super) fn find_difference(outputs: &Outputs<'_>) -> Option<Difference> {
         }
 
         pattern_row += block.len() + 1;
-        next_row = best.start + block.len();
+        first_unused_row = best.start + block.len();
     }
 
-    if next_row >= lines.len() {
+    if first_unused_row >= lines.len() {
         return None;
     }
-    let actual = Place::new(&lines, next_row, 0);
-    let expected = Place::new(&[], next_row, 0);
+    let actual = Place::new(&lines, first_unused_row, 0);
+    let expected = Place::new(&[], first_unused_row, 0);
     Some(Difference::of_lines(outputs, expected, actual))
 }
 

@@ -9,7 +9,7 @@ use nix::sys::statvfs::{FsFlags, statvfs};
 use nix::unistd::pivot_root;
 
 use super::{Namespaces, Proc};
-use crate::linux::child::error::{Result, step};
+use crate::linux::child::error::{Result, in_step};
 use crate::linux::child::view::{Access, AllowedPath};
 
 /// The mount point on which a job's new root directory is assembled. This directory exists on every
@@ -18,7 +18,7 @@ const STAGING_ROOT: &str = "/sys";
 /// Options of the new root's tmpfs, which holds only mount points.
 const ROOT_SIZE: &str = "size=256k,nr_inodes=512,mode=755";
 /// The mount flags that disable set-user-ID programs and devices.
-const UNPRIVILEGED: MsFlags = MsFlags::MS_NOSUID.union(MsFlags::MS_NODEV);
+const NO_SETUID_OR_DEVICES: MsFlags = MsFlags::MS_NOSUID.union(MsFlags::MS_NODEV);
 /// The folder with a link to each open file of the process that reads the folder.
 const DESCRIPTORS: &str = "/proc/self/fd";
 /// The names in `/dev` of a process's own open files, each with the target of its link.
@@ -37,18 +37,17 @@ const NONE: Option<&str> = None;
 pub(super) fn change_root(config: &Namespaces<'_>) -> Result<()> {
     // Keep the following mounts from propagating to the host.
     change_flags("/", MsFlags::MS_REC | MsFlags::MS_PRIVATE)
-        .map_err(step("make mounts private"))?;
+        .map_err(in_step("make mounts private"))?;
 
-    // The new root is a small tmpfs, in which `UNPRIVILEGED` disables set-user-ID programs and
-    // devices. The tmpfs is mounted and filled at `STAGING_ROOT` before it becomes the root.
+    // The new root is a small tmpfs, which is filled before it becomes the root.
     mount(
         Some("none"),
         STAGING_ROOT,
         Some("tmpfs"),
-        UNPRIVILEGED,
+        NO_SETUID_OR_DEVICES,
         Some(ROOT_SIZE),
     )
-    .map_err(step("mount a root"))?;
+    .map_err(in_step("mount a root"))?;
     if let Some(proc) = &config.proc {
         mount_proc(proc)?;
     }
@@ -58,24 +57,25 @@ pub(super) fn change_root(config: &Namespaces<'_>) -> Result<()> {
     // `pivot_root(".", ".")` stacks the old root on top of the new root, from where the old root is
     // then detached. This needs no directory for the old root; see `pivot_root(2)`.
     env::set_current_dir(STAGING_ROOT)?;
-    pivot_root(".", ".").map_err(step("change the root"))?;
-    umount2(".", MntFlags::MNT_DETACH).map_err(step("leave the old root"))?;
+    pivot_root(".", ".").map_err(in_step("change the root"))?;
+    umount2(".", MntFlags::MNT_DETACH).map_err(in_step("leave the old root"))?;
     env::set_current_dir("/")?;
 
-    let read_only = UNPRIVILEGED | MsFlags::MS_REMOUNT | MsFlags::MS_BIND | MsFlags::MS_RDONLY;
-    change_flags("/", read_only).map_err(step("make the root read-only"))
+    let read_only =
+        NO_SETUID_OR_DEVICES | MsFlags::MS_REMOUNT | MsFlags::MS_BIND | MsFlags::MS_RDONLY;
+    change_flags("/", read_only).map_err(in_step("make the root read-only"))
 }
 
 fn mount_proc(proc: &Proc) -> Result<()> {
     let target = Path::new(STAGING_ROOT).join("proc");
     fs::create_dir(&target)?;
 
-    let flags = UNPRIVILEGED | MsFlags::MS_NOEXEC;
+    let flags = NO_SETUID_OR_DEVICES | MsFlags::MS_NOEXEC;
     let mounted = match proc {
         Proc::Private => mount(Some("none"), &target, Some("proc"), flags, NONE),
         Proc::Shared => bind(Path::new("/proc"), &target),
     };
-    mounted.map_err(step("mount /proc"))
+    mounted.map_err(in_step("mount /proc"))
 }
 
 /// Adds `/dev/stdin`, `/dev/stdout`, `/dev/stderr` and `/dev/fd` to the job's new root directory.
@@ -109,9 +109,9 @@ fn mount_allowed_paths(config: &Namespaces<'_>) -> Result<()> {
             continue;
         }
 
-        // This process may lack the permission to traverse the parents of its working directory,
-        // `config.entered`. That directory is therefore mounted as `.`.
-        let is_working_directory = config.entered == Some(&allowed.path);
+        // This process may lack the permission to traverse the parents of its working directory.
+        // That directory is therefore mounted as `.`.
+        let is_working_directory = config.working_directory == Some(&allowed.path);
         let source = if is_working_directory {
             Path::new(".")
         } else {
@@ -119,9 +119,9 @@ fn mount_allowed_paths(config: &Namespaces<'_>) -> Result<()> {
         };
 
         let added = add_path(source, allowed)
-            .map_err(step(&format!("mount `{}`", allowed.path.display())))?;
-        // `add_path` copies a symlink to a directory instead of mounting it. Only a real mount
-        // makes the paths below it available.
+            .map_err(in_step(&format!("mount `{}`", allowed.path.display())))?;
+        // A symlink to a directory is only copied, which does not make the paths below it
+        // available.
         if added == Added::Mount {
             mounted.push(allowed);
         }
@@ -173,8 +173,8 @@ fn bind(source: &Path, target: &Path) -> nix::Result<()> {
 /// call that creates a bind mount ignores the flags.
 fn restrict_mount(target: &Path, access: Access) -> io::Result<()> {
     let restrictions = match access {
-        Access::Read => UNPRIVILEGED | MsFlags::MS_RDONLY,
-        Access::Write => UNPRIVILEGED,
+        Access::Read => NO_SETUID_OR_DEVICES | MsFlags::MS_RDONLY,
+        Access::Write => NO_SETUID_OR_DEVICES,
         // Devices must stay writable, and cannot be mounted with `nodev`.
         Access::Special => return Ok(()),
     };

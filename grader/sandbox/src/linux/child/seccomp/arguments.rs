@@ -98,9 +98,8 @@ fn allow_own_settings(rules: &mut Rules, own_pid: u64) -> Result<()> {
 /// The number in each condition is the index of the system call's argument: `equals(1, request)`
 /// tests the second argument.
 fn allow_file_operations(rules: &mut Rules, rights: Rights) -> Result<()> {
-    // `utimensat` sets the times of a file. A job with the right to change file attributes needs no
-    // rule here, because it may make this call with any arguments. Other jobs must pass a null path
-    // (argument 1), which limits them to files that are already open.
+    // A job with the right to change file attributes may already set the times of any file. Other
+    // jobs must pass a null path (argument 1), which limits them to files that are already open.
     if !rights.attributes {
         allow(rules, libc::SYS_utimensat, [is_null(1)?])?;
     }

@@ -53,27 +53,19 @@ impl Supervisor {
             return Some(End::Wall);
         }
 
-        // A task is a thread or a process. Only untrusted programs have a limit on tasks, and only
-        // if the sandbox is on (`confined`).
+        // A task is a thread or a process.
         let has_task_limit = policy.confined && policy.profile != Profile::Trusted;
         let tasks: u64 = processes.iter().map(|process| process.threads).sum();
         if has_task_limit && tasks > limits.tasks {
             return Some(End::Processes);
         }
 
-        // A control group limits the job's total memory. Without a group, the kernel limits only
-        // each process (rlimits). The total can then grow too large in two cases:
-        //
-        // - The job may start other programs (`children`), and each of them gets the full memory
-        //   limit.
-        // - The rlimit includes extra bytes for thread stacks (`stacks`), which a process could
-        //   fill.
-        //
-        // In these cases the total is checked here. `resident()` is the most memory that all
-        // processes together may occupy.
+        // A control group limits the job's total memory, but rlimits apply to each process. Without
+        // a group, the total can grow too large: each child gets the full limit, and a process
+        // could fill the extra bytes that the limit includes for thread stacks.
         let can_outgrow_rlimits = policy.children || limits.stacks > 0;
         let must_check_memory = policy.confined && policy.group.is_none() && can_outgrow_rlimits;
-        if must_check_memory && total_memory(processes) > limits.resident() {
+        if must_check_memory && total_memory(processes) > limits.max_resident_bytes() {
             return Some(End::Memory);
         }
 
