@@ -118,7 +118,6 @@ impl Adoption {
     pub fn start(inputs: &Inputs<'_>) -> Result<Self, AdoptError> {
         let mut summary = Summary::default();
 
-        // `helpers` keeps track of the path crates that the starters and the solutions depend on.
         let (pairs, mut helpers) = pairing::find(inputs, &mut summary)?;
 
         let mut existing = Existing::read(inputs.course, inputs.runtimes)?;
@@ -146,8 +145,8 @@ impl Adoption {
             let id = name.id.clone();
             let exercise = NewExercise::new(pair, name, inputs, &mut helpers);
 
-            // `admit` checks the exercise against the existing course. A fault in the instructor's
-            // files leaves out only this exercise, while any other error ends the adoption.
+            // A fault in the instructor's files leaves out only this exercise, while any other
+            // error ends the adoption.
             match exercise.and_then(|exercise| existing.admit(exercise)) {
                 Ok(admitted) => pending.push(admitted),
                 Err(error) if error.is_input_fault() => {

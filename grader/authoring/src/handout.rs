@@ -84,7 +84,6 @@ pub fn write(
     sources::write_shared(&mut out, course)?;
 
     // Starters may share path crates, so their files are collected in `crates` and written once.
-    // `published` collects each exercise's description for the index.
     let mut published = BTreeMap::new();
     let mut crates = Crates::default();
     for context in exercises {
@@ -109,7 +108,6 @@ fn write_exercise(
     languages: &[Language],
     options: Options,
 ) -> Result<PublishedExercise, HandoutError> {
-    // `whole` is the complete exercise. `reduced` lacks the checks that the handout leaves out.
     let whole = &context.package;
     let id = &whole.exercise.id;
     let reduced = reduce::package(whole, options)?;
@@ -135,8 +133,6 @@ fn write_exercise(
     let mut kinds = whole.checks.iter().map(|check| check.id.kind());
     let is_judged = kinds.any(|kind| matches!(kind, CheckKind::Hidden | CheckKind::Budget));
 
-    // `parts` says which tests each assignment counts. `changed_signatures` lists the items whose
-    // signatures differ between the starter and the reference.
     Ok(PublishedExercise {
         key: reduced.key,
         checks: reduced.checks,

@@ -26,7 +26,7 @@ mod summary;
 mod tests;
 
 use archives::Unsearchable;
-use passages::{Kind, Passages, normalize};
+use passages::{Kind, Passages, strip_whitespace};
 use published::{File, Published};
 pub(crate) use published::{ScriptOutputs, read_script_outputs, withhold_script_outputs};
 pub use summary::describe_files;
@@ -143,8 +143,6 @@ pub(crate) fn find(
     let id = &package.exercise.id;
     let solution = CrateCode::of_solution(course, id, &package.suite);
 
-    // List the files that students get. `published.searched` has the files to search. Texts that
-    // were written for students, such as the starter's code, are not among them.
     let published = Published::collect(course, package, &solution, outputs);
 
     // Prepare a search for the exercise's own solution. Add a search for each other exercise whose
@@ -155,7 +153,7 @@ pub(crate) fn find(
     }
 
     let mut leaks = Vec::new();
-    for file in &published.searched {
+    for file in &published.files_to_search {
         let mut allowed_paths = package.exercise.may_publish.iter();
         if allowed_paths.any(|allowed| Path::new(&file.name).starts_with(allowed)) {
             continue;
@@ -189,9 +187,9 @@ pub(crate) fn quotes_solution(
         }
     }
 
-    let mut found = passages.find(&normalize(text));
+    let mut found = passages.find(&strip_whitespace(text));
     for bytes in starter.values() {
-        found = &found - &passages.find(&normalize(bytes));
+        found = &found - &passages.find(&strip_whitespace(bytes));
     }
     !found.is_empty()
 }
@@ -202,8 +200,7 @@ pub(crate) fn quotes_solution(
 /// The search for leaked solutions must parse each solution, which is slow. This quick comparison
 /// selects the solutions that are worth parsing.
 fn find_similar(course: &Course, package: &Package, published: &Published<'_>) -> Vec<Package> {
-    // Cut the other solutions into short pieces of text. Each piece has the ID of its exercise as
-    // its `source`.
+    // Cut the other solutions into short pieces of text.
     let mut pieces = Passages::default();
     for id in course.entries("reference") {
         if id == package.exercise.id.as_str() {
@@ -221,12 +218,12 @@ fn find_similar(course: &Course, package: &Package, published: &Published<'_>) -
     }
 
     let mut similar_ids = BTreeSet::new();
-    for file in &published.searched {
+    for file in &published.files_to_search {
         // Search the file and, if it is an archive, its members, ignoring white space. Errors are
         // ignored, because the search for the exercise's own solution reports an unreadable
         // archive.
         let _ = archives::walk(&file.bytes, &mut |_, bytes| {
-            for index in pieces.find(&normalize(bytes)) {
+            for index in pieces.find(&strip_whitespace(bytes)) {
                 similar_ids.insert(&pieces.get(index).source);
             }
         });
@@ -284,20 +281,23 @@ impl Search {
             }
         }
 
-        // `public` collects the passages that are no leak. A passage is no leak if it occurs in a
-        // text that was written for students, such as the starter's code. `normalize` removes white
-        // space.
+        // A passage is no leak if it occurs in a text that was written for students, such as the
+        // starter's code.
         let mut public = BTreeSet::new();
         for text in &published.for_students {
-            public.extend(passages.find(&normalize(text)));
+            public.extend(passages.find(&strip_whitespace(text)));
         }
 
-        // Data files often have equal contents, so a passage of a private data file (`Kind::File`)
+        // Data files often have equal contents, so a passage of a private data file
         // is no leak if an ordinary published file has it too. Archives and the outputs of the
         // build script are not ordinary files, and excuse no passage.
-        for file in published.searched.iter().filter(|file| !file.is_generated) {
+        for file in published
+            .files_to_search
+            .iter()
+            .filter(|file| !file.is_generated)
+        {
             if !archives::is_archive(&file.bytes) {
-                let found = passages.find(&normalize(&file.bytes)).into_iter();
+                let found = passages.find(&strip_whitespace(&file.bytes)).into_iter();
                 public.extend(found.filter(|index| passages.get(*index).kind == Kind::File));
             }
         }
@@ -316,7 +316,7 @@ impl Search {
 
         let mut public = BTreeSet::new();
         for text in published.for_students.iter().chain(&of_other.for_students) {
-            public.extend(passages.find(&normalize(text)));
+            public.extend(passages.find(&strip_whitespace(text)));
         }
         Self { passages, public }
     }
@@ -340,7 +340,7 @@ impl Search {
     /// path of the private file that the passage comes from. `is_library_code` tells whether
     /// `bytes` are the Rust code of a path crate or of the build script's output.
     fn find_source(&self, bytes: &[u8], is_library_code: bool) -> Option<String> {
-        let found = self.passages.find(&normalize(bytes));
+        let found = self.passages.find(&strip_whitespace(bytes));
         for &index in found.difference(&self.public) {
             let passage = self.passages.get(index);
             // Any two libraries can have a function in common, such as a getter.

@@ -178,8 +178,6 @@ impl Writer<'_> {
         course: &Course,
         catalog: &'c Catalog,
     ) -> Result<BTreeMap<&'c ExerciseId, String>, RepositoryError> {
-        // `record` lists the files that earlier runs of `init` wrote, with their digests. `files`
-        // collects the files that the course has now.
         let record = Record::read(self.root);
         let mut files = CourseFiles::default();
 

@@ -161,8 +161,7 @@ pub async fn exercise(
     // 2. Grade the cases.
     let outcomes = case::run(grader, package, &plan.cases).await?;
 
-    // 3. Make the further tests that rely on a correct reference. If selected, the reference is the
-    //    case with the index `REFERENCE`.
+    // 3. Make the further tests that rely on a correct reference.
     let mut proven_tests = None;
     let is_reference_right = plan.has_reference && outcomes[REFERENCE].is_right();
     if is_reference_right {
@@ -192,8 +191,7 @@ pub async fn exercise(
         warnings.extend(ungenerated_steps);
 
         // A report may offer students a test that reproduces a failure. Prove that the test for
-        // each mutant fails on that mutant and passes on the reference. A `Subject` is a case with
-        // its compiled program (`version`), if step 2 left one that can be reused.
+        // each mutant fails on that mutant and passes on the reference.
         let subject = |index: usize| Subject {
             case: &plan.cases[index],
             version: outcomes[index].version.clone(),
@@ -218,7 +216,6 @@ pub async fn exercise(
 
     let has_all_warnings = is_reference_right && selection.is_everything();
 
-    // `plan` has the range of indices that each kind of case occupies.
     Ok(Verification {
         problems,
         warnings: Warnings::new(&package.exercise, warnings, has_all_warnings),

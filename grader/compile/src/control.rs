@@ -63,8 +63,7 @@ fn build_known_code(
     // compiler refused the code.
     let admitted = reference::admit(&package.exercise, sources)?;
 
-    // `Scope::Unmeasured` builds the public and hidden checks, but nothing for budgets.
-    let error = match build_checks(context, builder, workdir, &admitted, &Scope::Unmeasured)? {
+    let error = match build_checks(context, builder, workdir, &admitted, &Scope::WithoutBudgets)? {
         Err(rejected) => reference::rejection(&package.exercise, &rejected),
         Ok(programs) => match first_test_error(&programs) {
             Some(error) => reference::invalid(&package.exercise, error),

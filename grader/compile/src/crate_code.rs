@@ -32,11 +32,10 @@ impl CrateCode {
 
         let cfg = suite.cfg();
 
-        // Find the test items in the modules of the library and the programs. A cut is an edit that
-        // deletes one test item. `cuts_by_file` gets a list for each file with ordinary code, even
-        // if the file has no tests to cut out.
+        // Find the test items in the modules of the library and the programs. Each file with
+        // ordinary code gets an entry, even if the file has no tests to delete.
         let mut split = Self::default();
-        let mut cuts_by_file: BTreeMap<String, Vec<Patch>> = BTreeMap::new();
+        let mut deletions_by_file: BTreeMap<String, Vec<Patch>> = BTreeMap::new();
         let roots = suite.library().into_iter().chain(suite.programs());
         for module in roots.flat_map(|target| modules::read(&texts, &target.path, &cfg)) {
             split.modules.insert(module.file.clone());
@@ -44,7 +43,7 @@ impl CrateCode {
                 continue;
             }
 
-            let cuts = cuts_by_file.entry(module.file.clone()).or_default();
+            let cuts = deletions_by_file.entry(module.file.clone()).or_default();
             for item in module.items.iter().filter(|item| item.is_test) {
                 let text = &texts[&module.file][item.bytes.clone()];
                 split.tests.push(text.to_owned());
@@ -54,7 +53,7 @@ impl CrateCode {
 
         // Sort each file into code or tests.
         for (path, text) in texts {
-            if let Some(cuts) = cuts_by_file.remove(&path) {
+            if let Some(cuts) = deletions_by_file.remove(&path) {
                 split.code.insert(path, patch(&text, cuts));
             } else if split.modules.contains(&path) {
                 // The whole file is a test module.

@@ -68,7 +68,6 @@ pub fn of_reference(context: &Context) -> Result<Built, PrepareError> {
 
     // The solution, the public tests and the secret tests are compiled in different copies of the
     // Cargo package, so the folder of the copy tells what a compiler call has compiled.
-    // `program.root` is that folder.
     let suite = &package.suite;
     let mut is_secret_by_copy = BTreeMap::new();
     let mut index_by_name = BTreeMap::new();
@@ -172,8 +171,7 @@ impl<'a> Recorder<'a> {
     fn record(&self, job: &Job, dep_info: &str) {
         let out_dir = self.context.kit.generated.as_deref();
 
-        // Each subfolder of `self.directory` is a copy of the Cargo package. `copy` becomes the
-        // folder of the copy that this call compiled.
+        // Each subfolder of `self.directory` is a copy of the Cargo package.
         let mut copy = None;
         let mut includes = Includes {
             output: output_name(job),

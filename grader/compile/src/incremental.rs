@@ -61,7 +61,12 @@ impl Incremental {
             // Any other failure may come from damaged incremental state. Delete it and build from
             // scratch.
             drop(workdir);
-            build_in_new_dir(context, &admitted, &Scope::Unmeasured, DebugInfo::Without)
+            build_in_new_dir(
+                context,
+                &admitted,
+                &Scope::WithoutBudgets,
+                DebugInfo::Without,
+            )
         };
         context.job(Stage::Build, job).await
     }
@@ -99,7 +104,7 @@ fn build(
         incremental: Some(&state),
         ..context.builder(workdir)
     };
-    build_checks(context, &builder, workdir, admitted, &Scope::Unmeasured)
+    build_checks(context, &builder, workdir, admitted, &Scope::WithoutBudgets)
 }
 
 /// Removes the previous build's sources and outputs from `workdir`, since the student may have

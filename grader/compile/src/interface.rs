@@ -62,15 +62,14 @@ pub(crate) fn compare(
     };
 
     // A probe is a crate that compiles only if the submission's items have the expected types. One
-    // probe has the starter's items, and another has the items that only the reference has. An
-    // item's `keyword` is the word that a test contains if it uses the item.
+    // probe has the starter's items, and another has the items that only the reference has.
     let test_words = test_words(package);
     let crate_name = &package.suite.crate_name;
     let starter_probe = Probe::new(&mirrors.starter, crate_name, |item| {
-        test_words.contains(&item.keyword) && !changed.contains(&item.name)
+        test_words.contains(&item.search_word) && !changed.contains(&item.name)
     });
     let reference_probe = Probe::new(&mirrors.reference, crate_name, |item| {
-        test_words.contains(&item.keyword) && !mirrors.starter.declares(&item.name)
+        test_words.contains(&item.search_word) && !mirrors.starter.declares(&item.name)
     });
 
     let mut notes = run_probe(builder, crates, &starter_probe)?;
@@ -141,9 +140,7 @@ fn run_probe(
         return Ok(Vec::new());
     }
 
-    // This closure compiles the probe, and returns the items whose types differ. It returns `None`
-    // if the compiler stopped before it had compared the types. `decoys` are the names of extra
-    // types to declare in the probe.
+    // The result is `None` if the compiler stopped before it had compared the types.
     let find_mismatches = |decoys: &BTreeSet<&str>| -> Result<_, BuildError> {
         let messages = builder.check_probe(&probe.source(decoys), crates)?;
         Ok(probe.mismatches(&messages))
@@ -165,13 +162,13 @@ fn run_probe(
     }
     let with_paths = find_mismatches(&decoys)?.unwrap_or_default();
 
-    // `whole` is the same mismatch with full paths. `can_decide` returns whether the new type could
-    // make an assertion pass whatever the value, for example because the student defined the type.
     // An item may be compared in several ways, but gets only one note.
     let mut noted = BTreeSet::new();
     let mut notes = Vec::new();
-    for (mismatch, whole) in mismatches.iter().zip(&with_paths) {
-        if can_decide(whole, &builder.suite.crate_name) && noted.insert(&mismatch.item) {
+    for (mismatch, with_full_paths) in mismatches.iter().zip(&with_paths) {
+        if can_defeat_assertions(with_full_paths, &builder.suite.crate_name)
+            && noted.insert(&mismatch.item)
+        {
             notes.push(note(msg!(
                 "signature-own-type",
                 item = mismatch.item.as_str(),
@@ -189,7 +186,7 @@ fn run_probe(
 /// That is so if the student's type mentions a type of the crate `submission`, or one of the
 /// [`DECIDING_TRAITS`], more often than the expected type does. Both types must be written with
 /// whole paths.
-fn can_decide(mismatch: &Mismatch, submission: &str) -> bool {
+fn can_defeat_assertions(mismatch: &Mismatch, submission: &str) -> bool {
     let count = |text: &str, path: &str| paths(text).filter(|other| *other == path).count();
 
     paths(&mismatch.found).any(|path| {

@@ -227,9 +227,6 @@ impl Kit {
         let id = &exercise.id;
         let has_judge = course.has_judge(id);
 
-        // `runtime` is the workspace with the crates `runner` and `judge`, which all exercises
-        // share. `folder` is the exercise's own workspace, and `libraries` receives the compiled
-        // libraries that submissions link to.
         let runtime_name = self.runtime_name();
         let runtime = self.directory.join(&runtime_name);
         let folder = self.folder(course, id);

@@ -219,7 +219,8 @@ fn merge_unit_tests(sources: &Sources, _: &str) {
         root: Path::new("/"),
     };
 
-    Placement::unchanged(&tests, &["tests::t".to_owned()]).follow(&merge.modules(true));
+    Placement::unchanged(&tests, &["tests::t".to_owned()])
+        .follow_submitted_tests(&merge.modules(true));
     merge.apply(true);
 }
 

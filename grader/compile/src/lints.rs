@@ -235,7 +235,12 @@ impl<'a> Linter<'a> {
     /// Returns the result of a lint whose scope has no code that the student wrote. The verdict is
     /// `NotRun`, with a finding that says why.
     fn untouched(&self, lint: &Lint) -> Linted {
-        let entry = self.admitted.targets().entry.as_deref().unwrap_or_default();
+        let entry = self
+            .admitted
+            .targets()
+            .graded_root
+            .as_deref()
+            .unwrap_or_default();
         let finding = self
             .code
             .finding(entry, &(0..0), UNTOUCHED, msg!("lint-untouched"));

@@ -93,7 +93,7 @@ struct Editor {
     text: String,
     /// The Rust path of the function that a disabled function body calls, such as
     /// `runner::unavailable`.
-    stub: String,
+    stub_function: String,
     role: Role,
     /// The path of the module that this file defines.
     module: Module,
@@ -136,7 +136,7 @@ impl Editor {
             folder: sources.folder.to_owned(),
             file: file.to_owned(),
             text: text.to_owned(),
-            stub: sources.stub.to_owned(),
+            stub_function: sources.stub_function.to_owned(),
             role: sources.role,
             module,
             macros: Vec::new(),
@@ -185,7 +185,7 @@ impl Editor {
 
         let mut round = Round::new(self, &mut outline);
         round.follow(removed, scopes);
-        let has_changed = self.commit(round.finish());
+        let has_changed = self.commit_if_valid(round.finish());
 
         // A macro that uses a removed name counts as removed, although its text stays.
         has_changed || self.removed.len() > removed_before
@@ -217,31 +217,27 @@ impl Editor {
             return Progress::Nothing;
         }
 
-        // Plan an edit for each hit. `resolve` returns `false` if no edit can remove the error.
         let mut round = Round::new(self, &mut outline);
         let mut unresolved = Vec::new();
         for hit in &hits {
-            if !round.resolve(hit) {
+            if !round.try_plan_edit(hit) {
                 unresolved.push(hit.message.clone());
             }
         }
 
-        // Plan further edits. `Affected` also disables the code of a driver that uses a type which
-        // this round removes.
         match extent {
             Extent::Affected => round.disable_users_of_lost_types(),
             Extent::Everything => round.disable_everything(),
         }
 
-        // `commit` takes over the edited text, unless the edits move lines or break the syntax.
-        let has_changed = self.commit(round.finish());
+        let has_changed = self.commit_if_valid(round.finish());
         if has_changed {
             return Progress::Edited;
         }
 
         if unresolved.is_empty() {
-            // Each error had an edit, but `commit` refused the new text or found it unchanged. So
-            // all errors remain.
+            // Each error had an edit, but the new text was refused or is unchanged. So all errors
+            // remain.
             unresolved = hits.iter().map(|hit| hit.message.clone()).collect();
         }
         Progress::Stuck(unresolved)
@@ -269,7 +265,7 @@ impl Editor {
     /// Stores the result of one round of editing: the new text, and what was disabled and why. The
     /// result is discarded if the edits move lines or break the syntax. Returns whether the text
     /// changed.
-    fn commit(&mut self, edited: Edited) -> bool {
+    fn commit_if_valid(&mut self, edited: Edited) -> bool {
         if edited.text == self.text {
             self.removed.extend(edited.removed);
             return false;

@@ -242,7 +242,6 @@ fn checks_are_valid(
     let context = &context.for_reference();
     let workdir = Arc::new(context.build_dir()?);
 
-    // `admit` applies the policy to the reference, as to a submission.
     let solution = reference::admit(&package.exercise, sources)?;
     match build_checks(
         context,
@@ -272,8 +271,7 @@ pub(super) fn build_checks(
     scope: &Scope,
 ) -> Result<Built<Programs>, BuildError> {
     let package = &context.package;
-    // `is_measured` turns debug assertions off. It is set if the exercise has budgets and the
-    // submission behaves the same without debug assertions. This ignores `scope`, so that selecting
+    // A measured build has no debug assertions. This choice ignores `scope`, so that selecting
     // other checks cannot change a verdict.
     let is_measured = package.workload.is_some() && can_be_measured(admitted);
 

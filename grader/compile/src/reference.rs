@@ -54,8 +54,8 @@ fn sources_below(course: &Course, package: &Package, part: &str) -> Sources {
         let path = &full_path[root.len()..];
         let top_level = path.split('/').next().unwrap_or(path);
 
-        // Skip the lockfile, the build script, benchmarks and examples, except for files in
-        // `suite.work`, which students are meant to edit.
+        // Skip the lockfile, the build script, benchmarks and examples, except for files that
+        // students are meant to edit.
         if SKIPPED_ENTRIES.contains(&top_level) && !package.suite.work.contains(path) {
             continue;
         }

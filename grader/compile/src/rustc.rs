@@ -132,8 +132,6 @@ impl Builder<'_> {
         {
             // Instrumented crates call into the `runner` library at each atomic operation, so that
             // thread schedules can be controlled. Every program must therefore link that library.
-            // `judged` has the library's path, and exists if the exercise has hidden checks or
-            // budgets.
             job.args.push(LINKER_FLAG.into());
             job.args.push(flag("-Clink-arg=", &judged.runner.path));
         }
@@ -144,7 +142,6 @@ impl Builder<'_> {
             .push(flag("--remap-path-prefix=", &self.out().join("=.")));
         job.args.push(flag("-Ldependency=", &self.kit.dependencies));
 
-        // `reads` lists the paths that the sandbox lets the compiler read.
         job.reads = vec![self.kit.dependencies.clone()];
         job.reads.extend(self.toolchain.readable());
         if !self.kit.rebuilt.is_empty() {
@@ -302,9 +299,7 @@ impl Builder<'_> {
             return call_compiler();
         };
 
-        // `retry::settle` repeats a list of steps, and passes the indices of the steps to run. Here
-        // the only step is the compiler call.
-        let call = |_: &[usize]| -> Result<_, BuildError> {
+        let call = |_pending_steps: &[usize]| -> Result<_, BuildError> {
             let outcome = call_compiler()?;
             let stands = is_final(&outcome);
             Ok(vec![failed_call::Call::new(outcome, stands)])

@@ -46,8 +46,7 @@ pub(crate) fn runner(package: &Package, parts: Parts) -> Scaffold {
     let has_driver = parts != Parts::Workloads;
     let has_workloads = parts != Parts::Driver;
 
-    // `scripts`, `checks_rs` and `works` are the source text of the fields of `runner::Runner`: the
-    // functions that start the drivers, and the list of workloads.
+    // Write the source text of each field of `runner::Runner`.
     let mut scripts = "None".to_owned();
     let mut checks_rs = "None".to_owned();
     if has_driver {
@@ -73,7 +72,7 @@ pub(crate) fn runner(package: &Package, parts: Parts) -> Scaffold {
         }
     }
 
-    // `main` seeds the module `hash_keys`, which gives each `HashMap` the same order in every run.
+    // A fixed seed gives each `HashMap` the same order in every run.
     let fields = format!("scripts: {scripts}, checks_rs: {checks_rs}, works: {works}");
     let run = format!("runner::run(&runner::Runner {{ {fields} }})");
     main +=

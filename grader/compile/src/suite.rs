@@ -237,7 +237,7 @@ fn list_target(
     target: &Target,
 ) -> Result<Listed, BuildError> {
     let exercise = solution.exercise();
-    // The tests of a library or a program are unit tests. `Test` is an integration test.
+    // The tests of a library or a program are unit tests.
     let has_unit_tests = target.kind != TargetKind::Test;
     let mut listing_entry = Listed {
         kind: target.kind,
@@ -297,7 +297,6 @@ fn check_no_test_is_lost(solution: &Admitted, program: &TestProgram) -> Result<(
         disabled.file, disabled.loss
     );
 
-    // `clean` removes the grader's own edits, such as the harness's alias, from the message.
-    let cleaned = units::clean(&problem, &harness::alias(solution.sources()));
+    let cleaned = units::hide_grader_edits(&problem, &harness::alias(solution.sources()));
     Err(reference::invalid(solution.exercise(), cleaned))
 }

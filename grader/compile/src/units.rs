@@ -20,7 +20,7 @@ mod work_files;
 
 pub(crate) use extract::macros_of;
 pub use extract::{ExtractError, check_complete, extract};
-pub use merge::{Merge, Merged, clean, missing_module};
+pub use merge::{Merge, Merged, hide_grader_edits, missing_module};
 pub use placement::Placement;
 pub use work_files::is_submitted_work;
 pub(crate) use work_files::{MergedWork, WorkMerge};

@@ -241,8 +241,7 @@ pub(crate) fn read(
     let folder = folder(id);
     let mut cases = BTreeMap::new();
     for mut case in group_files(course, &folder)? {
-        // `label` is the path of the case's settings file, as messages show it.
-        let label = course.label(&format!("{folder}/{}.toml", case.name));
+        let settings_label = course.label(&format!("{folder}/{}.toml", case.name));
         if programs.is_empty() {
             let message = format!("there are cases, but `reference/{id}` has no program");
             let remedy = "write its `src/main.rs`, or remove the cases";
@@ -250,7 +249,7 @@ pub(crate) fn read(
         }
 
         // Parse the settings file, such as the program and its arguments, into `case`.
-        settings::apply(&mut case, &label, defaults, programs)?;
+        settings::apply(&mut case, &settings_label, defaults, programs)?;
         require_accept_function(course, id, &case)?;
 
         // Different file names can give the same ID, such as `a.b` and `a_b`.

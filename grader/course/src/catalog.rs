@@ -84,10 +84,8 @@ impl Catalog {
             }
         }
 
-        // `crates` has the names of the dependencies of the course's workspace, which exercises may
-        // allow submissions to use.
-        let crates = workspace_crates(course).map_err(Invalid)?;
-        let results = read_packages(course, &ids, &crates, &rules);
+        let allowable_crates = workspace_crates(course).map_err(Invalid)?;
+        let results = read_packages(course, &ids, &allowable_crates, &rules);
         let mut packages = BTreeMap::new();
         for (id, result) in ids.into_iter().zip(results) {
             match result {

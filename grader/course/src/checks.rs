@@ -182,10 +182,7 @@ impl Expansion {
             placement: Placement::Alone,
         };
         for check in &file.checks {
-            // `first` is the first step of the check's scripts. That step runs the function with
-            // `#[check]`, and has its name. `header` has the requirements and the summary from the
-            // function's doc comment.
-            let name = &check.first.name;
+            let name = &check.first_step.name;
             expansion.add_requirements(&check.header.requirements, name);
             expansion
                 .checks

@@ -33,8 +33,7 @@ pub fn exercise_key(course: &Course, exercise: &ExerciseId) -> String {
 
     let cases_folder = format!("{}/", cases::folder(exercise));
 
-    // Hash the exercise's own folder. `hash_without_prose` hashes a whole file, except that it
-    // skips settings of exercise.toml such as the title.
+    // Hash the exercise's own folder.
     for (path, bytes) in course.below(&format!("exercises/{exercise}")) {
         let is_unused = UNUSED_FILES.iter().any(|ending| path.ends_with(ending));
         if !is_unused && !path.starts_with(&cases_folder) {

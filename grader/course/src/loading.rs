@@ -8,7 +8,7 @@ use std::path::Path;
 use crate::Tree;
 use crate::config::lint_tools;
 use crate::files::embedded::{Blob, Embedded};
-use crate::files::layout::PARTS;
+use crate::files::layout::COURSE_PARTS;
 use crate::files::path_crates;
 use crate::files::{Course, CourseError, Origin, read_tree};
 
@@ -28,7 +28,11 @@ impl Course {
     /// Returns whether a file in the absolute `folder` would be read as a part of some course.
     pub fn owns_folder(folder: &Path) -> bool {
         let mut roots = folder.ancestors().filter(|root| Self::is_in(root));
-        roots.any(|root| PARTS.iter().any(|part| folder.starts_with(root.join(part))))
+        roots.any(|root| {
+            COURSE_PARTS
+                .iter()
+                .any(|part| folder.starts_with(root.join(part)))
+        })
     }
 
     /// Returns the course that a program was built with. It may have no exercises.
@@ -47,9 +51,7 @@ impl Course {
     pub fn read(root: &Path, runtimes: Blob) -> Result<Self, CourseError> {
         let mut files = Tree::new();
 
-        // `PARTS` lists the files and folders that make up a course, such as `exercises` and
-        // `rubrics`.
-        for part in PARTS {
+        for part in COURSE_PARTS {
             let path = root.join(part);
             if path.exists() {
                 files.append(&mut read_tree(root, &path)?);

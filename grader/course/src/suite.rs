@@ -219,8 +219,6 @@ impl Suite {
         }
 
         // Reading a course compiles nothing, so the list of tests comes from `tests.lock`.
-        // `unlisted` reads everything else, and computes the digest that an up-to-date `tests.lock`
-        // must have.
         let mut suite = Self::unlisted(course, exercise)?;
         let Some(listing) = Listing::read(course, id, &suite.listing.digest) else {
             return Err(Diagnostic::about(
@@ -237,9 +235,7 @@ impl Suite {
         crates.work = suite.test_work.clone();
         suite.withhold_solution(&crates);
 
-        // `suite.undecided` has the reference's files that students get only if a test uses them.
-        // `used` is the record in `tests.lock` of the files that the tests used, and `used.secret`
-        // has those that only secret tests used. Keep the undecided files that a test used.
+        // Keep the undecided files that a test used.
         let used = &suite.listing.files;
         let kept = &used.of_tests() & &suite.undecided;
         suite.files = crates.select_files(&suite.targets, &kept)?;
@@ -545,6 +541,11 @@ impl Suite {
     /// may read such a file: a submission runs inside the test, and could otherwise print it.
     pub fn is_secret_source(&self, path: &str) -> bool {
         path.ends_with(".rs") && self.secret.contains(path)
+    }
+
+    /// Returns the path and the contents of each file of the tests that is not secret.
+    pub fn public_files(&self) -> impl Iterator<Item = (&str, &[u8])> {
+        self.files_for(false)
     }
 
     /// Returns the path and the contents of each file that a test is compiled and run with. A test

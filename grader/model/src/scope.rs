@@ -9,7 +9,7 @@ pub enum Scope {
     /// All checks.
     All,
     /// All checks except performance budgets.
-    Unmeasured,
+    WithoutBudgets,
     /// The listed checks.
     Only(Vec<CheckId>),
     /// The listed checks, stopping soon after the first failure.
@@ -21,7 +21,7 @@ impl Scope {
     pub fn contains(&self, id: &CheckId) -> bool {
         match self {
             Self::All => true,
-            Self::Unmeasured => id.kind() != CheckKind::Budget,
+            Self::WithoutBudgets => id.kind() != CheckKind::Budget,
             Self::Only(ids) | Self::FailFast(ids) => ids.contains(id),
         }
     }

@@ -90,8 +90,8 @@ fn score_in_course(
     rules: &CourseRules,
     session: &Session,
 ) -> ExerciseScore {
-    // Hand marks are the points that an instructor gives. `None` means that they are still awaited
-    // for the whole submission. Otherwise, an exercise that has none gets an empty map.
+    // Unless the hand marks of the whole submission are still awaited, an exercise without hand
+    // marks gets an empty map.
     let no_marks = BTreeMap::new();
     let hand_marks = session
         .hand_marks

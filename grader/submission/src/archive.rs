@@ -79,7 +79,7 @@ pub enum ArchiveError {
 ///
 /// Common unsupported formats, such as `.rar`, count too, so that such archives are reported
 /// instead of overlooked.
-pub fn stem(name: &str) -> Option<&str> {
+pub fn strip_archive_extension(name: &str) -> Option<&str> {
     let lowercase = name.to_ascii_lowercase();
     let extension = EXTENSIONS
         .iter()
@@ -104,7 +104,7 @@ pub fn extract(
     // Use a plain `std` file, whose errors keep their OS error codes. These codes tell a fault of
     // the host from a damaged archive.
     let (file, _) = File::open(archive)?.into_parts();
-    spend(&mut budget.read_bytes, file.metadata()?.len())?;
+    deduct_from_limit(&mut budget.read_bytes, file.metadata()?.len())?;
 
     let mut reader = BufReader::new(file);
     let mut extractor = Extractor::new(destination, budget);
@@ -129,7 +129,7 @@ pub fn extract_entries(
 ) -> Result<usize, ArchiveError> {
     let mut extractor = Extractor::new(destination, budget);
     for (index, name) in entries {
-        spend(&mut extractor.budget.entries, 1)?;
+        deduct_from_limit(&mut extractor.budget.entries, 1)?;
         let mut entry = archive.by_index(index).map_err(damaged)?;
         if !entry.is_dir() {
             extractor.write(&name, entry.is_file(), &mut entry)?;
@@ -176,7 +176,7 @@ impl<'a> Extractor<'a> {
 
     fn extract_zip(&mut self, reader: impl Read + Seek) -> Result<(), ArchiveError> {
         let mut archive = zip::ZipArchive::new(reader).map_err(damaged)?;
-        spend(&mut self.budget.entries, archive.len() as u64)?;
+        deduct_from_limit(&mut self.budget.entries, archive.len() as u64)?;
 
         for index in 0..archive.len() {
             let mut entry = archive.by_index(index).map_err(damaged)?;
@@ -204,15 +204,14 @@ impl<'a> Extractor<'a> {
         for entry in archive.entries().map_err(damaged)? {
             let mut entry = entry.map_err(damaged)?;
             let header_bytes = MAX_HEADER_BYTES - allowance.get();
-            // `spend` subtracts from a limit of the upload, and fails if too little is left.
-            spend(&mut self.budget.entries, 1)?;
-            spend(&mut self.budget.read_bytes, header_bytes)?;
-            spend(&mut self.budget.read_bytes, entry.size())?;
+            deduct_from_limit(&mut self.budget.entries, 1)?;
+            deduct_from_limit(&mut self.budget.read_bytes, header_bytes)?;
+            deduct_from_limit(&mut self.budget.read_bytes, entry.size())?;
 
             allowance.set(entry.size());
             let kind = entry.header().entry_type();
 
-            // A pax global header holds only metadata. `write` rejects links and special files.
+            // A pax global header holds only metadata.
             if !kind.is_dir() && !kind.is_pax_global_extensions() {
                 let name = entry.path().map_err(damaged)?.into_owned();
                 self.write(&name, kind.is_file(), &mut entry)?;
@@ -255,8 +254,7 @@ impl<'a> Extractor<'a> {
             return Ok(());
         }
 
-        // `enclosed` returns `None` for a name that could lead out of the destination.
-        let path = match enclosed(name) {
+        let path = match to_safe_relative_path(name) {
             Some(relative) if is_file => self.destination.join(relative),
             _ => {
                 self.rejected += 1;
@@ -267,7 +265,7 @@ impl<'a> Extractor<'a> {
         // Subtract the file, and each folder that must be created for it, from the upload's limit
         // on files.
         let created = path.ancestors().take_while(|path| !path.exists()).count();
-        spend(&mut self.budget.files, created as u64)?;
+        deduct_from_limit(&mut self.budget.files, created as u64)?;
 
         match self.create_file(&path) {
             Ok(file) => self.copy(content, file),
@@ -295,7 +293,7 @@ impl<'a> Extractor<'a> {
                 return Ok(());
             }
 
-            spend(&mut self.budget.written_bytes, length as u64)?;
+            deduct_from_limit(&mut self.budget.written_bytes, length as u64)?;
             file.write_all(&buffer[..length])?;
         }
     }
@@ -325,7 +323,7 @@ fn is_generated(name: &Path) -> bool {
 }
 
 /// Returns `name` as a relative path, unless it is empty, too deep or has a `..` component.
-fn enclosed(name: &Path) -> Option<PathBuf> {
+fn to_safe_relative_path(name: &Path) -> Option<PathBuf> {
     let mut path = PathBuf::new();
     for component in name.components() {
         match component {
@@ -353,7 +351,7 @@ fn is_caused_by_name(error: &io::Error) -> bool {
 
 /// Subtracts `amount` from `remaining`, one of the size limits in a [`Budget`]. Fails if too little
 /// remains.
-fn spend(remaining: &mut u64, amount: u64) -> Result<(), ArchiveError> {
+fn deduct_from_limit(remaining: &mut u64, amount: u64) -> Result<(), ArchiveError> {
     *remaining = remaining
         .checked_sub(amount)
         .ok_or(ArchiveError::TooLarge)?;

@@ -35,7 +35,6 @@ impl SplitFile {
     /// options `cfg` seems to exclude, are marked as not enabled. A text that cannot be split into
     /// tokens has no parts.
     pub fn read(text: &str, cfg: &Cfg) -> Self {
-        // `with_lexer` runs the closure on a short-lived thread, which frees the lexer's memory.
         with_lexer(|| {
             let tokens = Tokens::read(text);
             let enabled = cfg.strip(tokens.clone());

@@ -90,10 +90,9 @@ pub fn read(
     wanted: &[ExerciseId],
     limits: &LoadLimits,
 ) -> Result<Submission, LoadError> {
-    // Find the folder of each exercise in the upload. `sought` describes the exercises to look for,
-    // and the layout says where each was found.
-    let sought = locate::sought(course);
-    let layout = locate::locate(path, &sought, known, wanted)?;
+    // Find the folder of each exercise in the upload.
+    let sought_exercises = locate::sought(course);
+    let layout = locate::locate(path, &sought_exercises, known, wanted)?;
     let mut submission = read_layout(&layout, course, limits)?;
 
     // Usually this is the result. The upload is read again only if the course has exactly one
@@ -106,7 +105,7 @@ pub fn read(
     // The course has only one exercise, so loose files may be files of that exercise's starter.
     // Read the upload again as if the caller had asked for that exercise.
     let only_exercise: Vec<ExerciseId> = course.keys().cloned().collect();
-    let layout = locate::locate(path, &sought, known, &only_exercise)?;
+    let layout = locate::locate(path, &sought_exercises, known, &only_exercise)?;
     let assumed = read_layout(&layout, course, limits)?;
 
     // Accept the second reading if the uploaded files were recognised as files of the starter.

@@ -205,7 +205,7 @@ fn exercise_of_upload(
     }
 
     let name = path.file_name().unwrap_or_default().to_string_lossy();
-    let stem = archive::stem(&name).unwrap_or(&name);
+    let stem = archive::strip_archive_extension(&name).unwrap_or(&name);
     let (id, quality) = identify::by_name(stem, recognised)?;
     (quality <= Match::Prefix).then_some(id)
 }
@@ -269,10 +269,7 @@ fn apply_folder_settings(folders: &mut [Folder], course: &Sought) {
             continue;
         };
 
-        // `Match` is ordered from best to worst. For `ex03`, the name `EX03` is `OtherCase`, and
-        // `ex03-paxos` and `ex3` are worse.
-        let is_inexact = label.quality > Match::OtherCase;
-        // `label.depth` is the depth of the folder whose name gave the label.
+        let is_inexact = !label.quality.is_whole_id();
         let is_inherited_from_parent = label.depth < folder.depth;
         let is_guess = is_inexact || is_inherited_from_parent;
         if is_guess && found_by_setting.contains(&label.id) {

@@ -132,8 +132,7 @@ pub fn scan(mut sources: Sources, exercise: &Exercise) -> Admission {
 
     let targets = Targets::find(&sources, &manifest, exercise);
 
-    // `entry` is the root file of the crate that the exercise is about, such as `src/lib.rs`.
-    if let Some(entry) = &targets.entry
+    if let Some(entry) = &targets.graded_root
         && *entry != exercise.entry
         && exercise
             .programs

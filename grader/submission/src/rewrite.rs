@@ -41,8 +41,6 @@ fn find_edits(tokens: &Tokens) -> Vec<Edit> {
 
     let mut edits = Vec::new();
     while let Some(name_at) = pending.pop() {
-        // If brackets follow the name, `arguments` has their delimiter and the index of the closing
-        // bracket.
         let arguments = tokens.group(name_at + 1);
         match (tokens.word(name_at), arguments) {
             // The first argument is the predicate, and the others are attributes.

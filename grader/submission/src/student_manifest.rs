@@ -75,7 +75,7 @@ impl StudentManifest {
         let Some(parsed) = &self.parsed else {
             return Vec::new();
         };
-        // `get` fails if the lints are inherited from a workspace that was not uploaded.
+        // The lints may be inherited from a workspace that was not uploaded.
         let Ok(lints_by_tool) = parsed.lints.get() else {
             return Vec::new();
         };

@@ -35,7 +35,7 @@ pub struct Rewritten {
     pub attributes: Vec<Range<usize>>,
     /// Whether the file still has the word `allow` or `expect` in a place from which a macro could
     /// build an attribute.
-    pub may_suppress: bool,
+    pub may_still_suppress: bool,
 }
 
 /// Returns whether `text` may define a macro or call `cfg_select!`. Both can hide code from clippy
@@ -57,10 +57,8 @@ pub fn for_clippy(text: &str, crate_has_macros: bool, is_permitted: Permission<'
         let mut rewritten = Rewritten {
             text: text.to_owned(),
             attributes: Vec::new(),
-            // `may_suppress` tells the caller that an `allow` or `expect` may remain in force. That
-            // is possible if our lexer finds no tokens, since the compiler may still accept the
-            // text.
-            may_suppress: tokens.is_empty() && words(text).any(is_suppressing),
+            // The compiler may accept a text in which our lexer finds no tokens.
+            may_still_suppress: tokens.is_empty() && words(text).any(is_suppressing),
         };
 
         // The token index after the macro call or definition that the loop is in.
@@ -79,11 +77,11 @@ pub fn for_clippy(text: &str, crate_has_macros: bool, is_permitted: Permission<'
 
             // A macro of the crate can put any word into an attribute. So replace the word `clippy`
             // everywhere with the name of a harmless tool. An `allow` or `expect` inside a macro
-            // stays unchanged, but sets `may_suppress`.
+            // stays unchanged, but sets `may_still_suppress`.
             match tokens.word(at) {
                 Some("clippy") if crate_has_macros => rewritten.replace(&tokens, at, OTHER_TOOL),
                 Some(word) if crate_has_macros && at < macro_end => {
-                    rewritten.may_suppress |= is_suppressing(word);
+                    rewritten.may_still_suppress |= is_suppressing(word);
                 }
                 _ => {}
             }
@@ -170,13 +168,13 @@ impl Rewritten {
                     (Some("warn"), tokens.after(at + 1))
                 }
 
-                // `OTHER_TOOL` is `miri`. The compiler ignores attributes such as `miri::derived`.
+                // The compiler ignores attributes such as `miri::derived`.
                 Some("automatically_derived") if is_applied => (Some("miri::derived"), at + 1),
                 Some("clippy") => (Some(OTHER_TOOL), at + 1),
                 Some(word) => {
                     // The word is an argument of an attribute, which a macro could take apart. If
                     // the word is `allow` or `expect`, record that a suppression may remain.
-                    self.may_suppress |= is_suppressing(word);
+                    self.may_still_suppress |= is_suppressing(word);
                     (None, at + 1)
                 }
                 None => (None, at + 1),
@@ -265,8 +263,10 @@ mod tests {
 
     #[test]
     fn only_words_that_a_macro_can_use_may_suppress() {
-        assert!(rewrite("macro_rules! m { () => {} } m!(allow);").may_suppress);
-        assert!(!rewrite("macro_rules! m { () => {} } #[allow(a)] a.expect(b);").may_suppress);
-        assert!(!rewrite("assert!(a.expect(b));").may_suppress);
+        assert!(rewrite("macro_rules! m { () => {} } m!(allow);").may_still_suppress);
+        assert!(
+            !rewrite("macro_rules! m { () => {} } #[allow(a)] a.expect(b);").may_still_suppress
+        );
+        assert!(!rewrite("assert!(a.expect(b));").may_still_suppress);
     }
 }

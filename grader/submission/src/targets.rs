@@ -25,8 +25,8 @@ pub struct Targets {
     /// The exercise's programs that the submission has, under the names that the course gives them.
     pub programs: Vec<Program>,
     /// The root file of the crate that the exercise is about: its library, or its main program.
-    /// Another crate takes the place of a missing main program. Without an entry, nothing is graded.
-    pub entry: Option<String>,
+    /// Another crate takes the place of a missing main program. Without a root, nothing is graded.
+    pub graded_root: Option<String>,
 }
 
 impl Targets {
@@ -42,22 +42,21 @@ impl Targets {
 
         let library = first_loaded(library_candidates(manifest, exercise), sources);
         let mut targets = Self {
-            entry: library.clone(),
+            graded_root: library.clone(),
             library,
             programs,
         };
 
-        // `entry` is the root file of the crate that the exercise is about. If that crate is a
-        // program, the program replaces the library there.
+        // The exercise may be about a program instead of the library.
         if let Some(main) = entry_program(exercise)
             && let Some(path) = targets.program(&main.name)
         {
-            targets.entry = Some(path.to_owned());
+            targets.graded_root = Some(path.to_owned());
         }
 
         // A missing program must not cost the checks of the other programs.
-        if entry_program(exercise).is_some() && targets.entry.is_none() {
-            targets.entry = targets.programs.first().map(|program| program.path.clone());
+        if entry_program(exercise).is_some() && targets.graded_root.is_none() {
+            targets.graded_root = targets.programs.first().map(|program| program.path.clone());
         }
         targets
     }
@@ -243,7 +242,7 @@ mod tests {
         ] {
             let targets = find("src/crdt.rs", manifest, &[("src/lib.rs", lib), (other, "")]);
             assert_eq!(targets.library.as_deref(), Some(expected));
-            assert_eq!(targets.entry, targets.library);
+            assert_eq!(targets.graded_root, targets.library);
         }
     }
 
@@ -261,7 +260,7 @@ mod tests {
             let targets = find(DEFAULT_PROGRAM, manifest, &files);
 
             assert_eq!(targets.program("tool"), Some(path));
-            assert_eq!(targets.entry.as_deref(), Some(path));
+            assert_eq!(targets.graded_root.as_deref(), Some(path));
             assert_eq!(targets.library.as_deref(), Some("src/lib.rs"));
         }
     }

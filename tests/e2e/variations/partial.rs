@@ -60,7 +60,7 @@ impl Bench {
         let scope = if is_chosen() {
             Scope::All
         } else {
-            Scope::Unmeasured
+            Scope::WithoutBudgets
         };
         block_on(self.grader.check(package, sources, &scope)).expect("the harness does not fail")
     }

@@ -48,7 +48,7 @@ pub(super) fn without_control(error: AdoptError) -> AdoptError {
 
 /// Turns an error of the grader into [`TrialError::NotBuilt`] if the exercise's own files caused
 /// the error. Returns any other error unchanged.
-pub(super) fn blame(error: AdoptError) -> AdoptError {
+pub(super) fn attribute_to_exercise(error: AdoptError) -> AdoptError {
     if let AdoptError::Run(cause) = &error
         && let Some(log) = log_of_crate_fault(cause)
     {

@@ -114,9 +114,8 @@ fn read_crate(dir: &Path, homes: &[PathBuf]) -> Result<AdoptedConfig, AdoptError
     let files = find_files(dir, homes)?;
     let mut adopted = AdoptedConfig::default();
 
-    // `group_flags` joins each flag with its value, as in `--cfg loom`. Only `--cfg` flags are
-    // adopted.
-    for flag in group_flags(&effective_flags(&files, "rustflags")) {
+    // Only `--cfg` flags are adopted.
+    for flag in join_flags_with_values(&effective_flags(&files, "rustflags")) {
         match cfg_option(&flag) {
             Some(option) => adopted.add_option(option),
             None => adopted.warn_not_applied(&format!("`{flag}` in `rustflags`")),
@@ -124,7 +123,7 @@ fn read_crate(dir: &Path, homes: &[PathBuf]) -> Result<AdoptedConfig, AdoptError
     }
     // Doctests are compiled with the same options as all other code. So warn of each flag for
     // rustdoc that is not among those options.
-    for flag in group_flags(&effective_flags(&files, "rustdocflags")) {
+    for flag in join_flags_with_values(&effective_flags(&files, "rustdocflags")) {
         let is_applied =
             cfg_option(&flag).is_some_and(|option| adopted.config.cfg.contains(&option));
         if !is_applied {
@@ -133,7 +132,6 @@ fn read_crate(dir: &Path, homes: &[PathBuf]) -> Result<AdoptedConfig, AdoptError
     }
 
     // The outermost file comes first, so a file closer to the crate overrides its variables.
-    // `unread_keys` lists the settings that adoption ignores although they may affect tests.
     for file in &files {
         for (name, entry) in entries(file.table.get("env")) {
             adopted.add_variable(name, entry, &file.base, dir);
@@ -141,7 +139,7 @@ fn read_crate(dir: &Path, homes: &[PathBuf]) -> Result<AdoptedConfig, AdoptError
         if let Some(targets) = file.table.get("build").and_then(|it| it.get("target")) {
             adopted.other_target = find_other_target(targets);
         }
-        for key in unread_keys(&file.table) {
+        for key in list_ignored_keys(&file.table) {
             adopted.warn_not_applied(&format!("`{key}`"));
         }
     }
@@ -243,7 +241,7 @@ fn host_targets(file: &Table) -> impl Iterator<Item = (&String, &Value)> {
 }
 
 /// Joins each flag with the words that follow it, so that `--cfg` and `loom` become `--cfg loom`.
-fn group_flags(words: &[String]) -> Vec<String> {
+fn join_flags_with_values(words: &[String]) -> Vec<String> {
     let mut flags: Vec<String> = Vec::new();
     for word in words {
         match flags.last_mut() {
@@ -263,7 +261,7 @@ fn cfg_option(flag: &str) -> Option<String> {
 
 /// Returns the keys of a file that adoption ignores although they may affect the tests, such as
 /// `build.target`.
-fn unread_keys(file: &Table) -> Vec<String> {
+fn list_ignored_keys(file: &Table) -> Vec<String> {
     let mut keys = Vec::new();
     for (key, value) in file {
         match key.as_str() {
@@ -335,8 +333,7 @@ impl AdoptedConfig {
     /// is its value in the `[env]` table of a cargo configuration file. A relative path in `entry`
     /// starts at the folder `base`, and must lead into the crate in `dir`.
     fn add_variable(&mut self, name: &str, entry: &Value, base: &Path, dir: &Path) {
-        // The value is either a string, or a table with a `value`. `may_set` rejects the names that
-        // an exercise must not set.
+        // The value is either a string, or a table with a `value`.
         let text = entry.get("value").unwrap_or(entry).as_str();
         let Some(text) = text.filter(|_| cargo_config::may_set(name)) else {
             self.warn_not_applied(&format!("`env.{name}`"));

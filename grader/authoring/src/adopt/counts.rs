@@ -67,8 +67,7 @@ impl Counts {
             .keys()
             .any(|id| suite.test(id).is_some() && is_work(id));
         for test in &suite.tests {
-            // `test.program` is the index of the test executable that holds the test. A case has
-            // none, and neither has the check that the exercise compiles.
+            // A case has no test program, and neither has the check that the exercise compiles.
             let Some(program) = test.program else {
                 continue;
             };
@@ -92,8 +91,6 @@ impl Counts {
         let mut groups = Vec::from_iter(suite.groups());
         groups.retain(|group| places.get(group).is_some_and(|ids| ids.iter().any(is_work)));
 
-        // The summary also names test functions that the compiler did not list, says which files
-        // students get, and lists the test files and modules (`groups`).
         Self {
             tests: cargo_tests + cases,
             cases,

@@ -220,8 +220,6 @@ impl Existing {
     fn public_files(&self, exercise: &NewExercise) -> Result<Files, AdoptError> {
         let id = &exercise.name.id;
 
-        // `files` is the result of the merge. `adopted` has only the files that this adoption made
-        // from the crates.
         let Merged {
             mut files, adopted, ..
         } = self.merge(exercise)?;

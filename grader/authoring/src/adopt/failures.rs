@@ -118,7 +118,7 @@ impl Failures {
     /// Otherwise returns `false`, and the trial must be repeated. Each failed test is then either
     /// skipped, or its *needs* are added to `settings`: the permissions and higher limits with
     /// which the test passes.
-    pub(super) async fn examine(
+    pub(super) async fn adjust_settings_or_skip(
         &mut self,
         solution: &BuiltSolution<'_>,
         settings: &mut Settings,
@@ -166,9 +166,9 @@ impl Failures {
         failed: &[&CheckRecord],
     ) -> Result<(), AdoptError> {
         // Run the failed tests with `cargo test`, outside the sandbox. Cargo sets no limits, so
-        // leave out for now each test that reached a limit that can still be raised (`next_limit`).
+        // leave out for now each test that reached a limit that can still be raised.
         let mut within_limits = failed.to_vec();
-        within_limits.retain(|check| settings.next_limit(check, &Needs::new()).is_none());
+        within_limits.retain(|check| settings.find_raisable_limit(check, &Needs::new()).is_none());
         self.ask_cargo(solution, &within_limits).await?;
 
         for failure in within_limits {
@@ -286,8 +286,8 @@ impl Failures {
             return Ok(());
         }
 
-        // If a test fails when run alone, `cargo_verdicts` may run it again together with the other
-        // tests. `avoided` lists the tests to leave out of that run, because they reached a limit.
+        // A test that fails alone may run again together with the other tests. The tests that
+        // reached a limit must stay out of that run.
         let mut avoided = Vec::new();
         for check in solution.checks {
             if matches!(check.verdict, Verdict::TimedOut | Verdict::Exhausted) {
@@ -392,7 +392,6 @@ impl Failures {
         let mut flaky = solution.checks.to_vec();
         flaky.retain(|check| check.verdict == Verdict::Inconclusive);
 
-        // `first_runs` maps each test that is worth repeating to its result in the first run.
         let mut first_runs = self.choose_tests_to_repeat(solution.checks);
         for repetition in 1..=REPETITIONS {
             let options = RunOptions {
@@ -408,8 +407,6 @@ impl Failures {
             for new_run in checks {
                 let first_run = first_runs[&new_run.id];
 
-                // `earns` says whether a verdict earns the test's points, that is, whether the test
-                // passed.
                 let has_same_outcome = new_run.verdict.is_pass() == first_run.verdict.is_pass();
                 if has_same_outcome || new_run.verdict == Verdict::NotRun {
                     continue;

@@ -71,9 +71,8 @@ impl<'a> Search<'a> {
             .for_observation(course, &solution.package.suite.listing);
 
         // List the combinations of permissions to try, such as processes plus network. Skip a
-        // combination if `settings` already grants part of it, or if this host cannot grant it.
-        // `widen` returns a copy of the exercise with the given permissions. The combinations are
-        // ordered by size, so `widest` ends as the copy with the most permissions.
+        // combination if `settings` already grants part of it, or if this host cannot grant it. The
+        // combinations are ordered by size, so `widest` ends as the copy with the most permissions.
         let mut permissions = Vec::new();
         let mut unsupported = None;
         let mut widest = package.clone();
@@ -83,7 +82,7 @@ impl<'a> Search<'a> {
                 continue;
             }
 
-            let widened = widen(&package, &needs);
+            let widened = with_needs_granted(&package, &needs);
             if let Some(reason) = grader.unsupported(&widened) {
                 unsupported = Some(reason);
             } else {
@@ -120,23 +119,23 @@ impl<'a> Search<'a> {
         let all_permissions = self.permissions.last().cloned().unwrap_or_default();
 
         // 1. Grant all permissions, and raise each limit that the test reaches until the test
-        //    passes. `next_limit` returns the reached limit, if that can still be raised. By
-        //    starting with all permissions, a test that no setting helps is usually run only once.
-        let first_limit = self.settings.next_limit(failure, &Needs::new());
+        // passes. By starting with all permissions, a test that no setting helps is usually run
+        // only once.
+        let first_limit = self.settings.find_raisable_limit(failure, &Needs::new());
         let mut limits = Needs::from_iter(first_limit);
         loop {
             let check = self.run(id, &union(&limits, &all_permissions)).await?;
             if check.verdict.is_pass() {
                 break;
             }
-            let Some(limit) = self.settings.next_limit(&check, &limits) else {
+            let Some(limit) = self.settings.find_raisable_limit(&check, &limits) else {
                 return Ok(SearchOutcome::Failure(Box::new(check)));
             };
             limits.insert(limit);
         }
 
-        // 2. Find the fewest permissions with which the test still passes. `self.permissions` lists
-        //    the combinations, fewest first.
+        // 2. Find the fewest permissions with which the test still passes. The combinations are
+        // ordered by size.
         let mut permissions = &all_permissions;
         for narrower in &self.permissions {
             if *narrower != all_permissions && self.passes(id, &union(&limits, narrower)).await? {
@@ -161,7 +160,7 @@ impl<'a> Search<'a> {
     /// Runs the test `id` once, with the permissions and higher limits in `needs` added to the
     /// settings. Returns the test's result.
     async fn run(&self, id: &CheckId, needs: &Needs) -> Result<CheckRecord, AdoptError> {
-        let package = widen(&self.package, needs);
+        let package = with_needs_granted(&self.package, needs);
         if let Some(reason) = self.solution.grader.unsupported(&package) {
             return Err(HostError::Unsupported { reason }.into());
         }
@@ -188,7 +187,7 @@ impl<'a> Search<'a> {
 
 /// Returns a copy of the exercise `package` whose settings grant the permissions and higher limits
 /// in `needs`.
-fn widen(package: &Package, needs: &Needs) -> Package {
+fn with_needs_granted(package: &Package, needs: &Needs) -> Package {
     let mut widened = package.clone();
     Settings::widen(&mut widened.exercise, needs);
     widened

@@ -129,8 +129,7 @@ impl NewExercise {
         let mut ungraded_test_files = template.test_files();
         ungraded_test_files.retain(|path| !reference.files.contains_key(path));
 
-        // 5. Choose the settings for the first trial. `kinds` are the kinds of tests to grade, such
-        //    as unit tests, and `cargo` holds the settings from `.cargo/config.toml`.
+        // 5. Choose the settings for the first trial.
         let test_code = differences::test_code(&pair.solution, &reference.files);
         let cargo = cargo_config::read(pair, &test_code)?;
         let mut settings = Settings::new(&pair.solution, inputs.include_ignored);

@@ -35,9 +35,7 @@ pub(super) fn find(
     // So far, only the crates that cargo cannot read have been left out.
     let unreadable_folders = summary.left_out_labels();
 
-    // 2. Give each starter its solution and its tests. `helper_folders` lists the crates that other
-    //    crates depend on by path. `helpers` records which of these crates must be withheld from
-    //    students, or replaced by their starters.
+    // 2. Give each starter its solution and its tests.
     let helper_folders = HelperFolders::of(&candidates);
     let mut helpers = Helpers::new(cargo);
     let mut pairs = if inputs.starters.is_some() {
@@ -97,8 +95,6 @@ fn pair_starters(
     } = candidates;
     let starter_refs: Vec<&Crate> = starters.iter().collect();
 
-    // For each starter, `partners` has the index of its solution, several possible indices, or
-    // none.
     let partners = find_partners(&starter_refs, solutions, Role::Solution, helper_folders);
 
     let mut pairs = Vec::new();
@@ -155,8 +151,6 @@ fn add_tests(
 ) -> BTreeSet<PathBuf> {
     let starters: Vec<&Crate> = pairs.iter().map(|pair| &pair.starter).collect();
 
-    // Match by name. For each pair, `partners` has the index of its crate in `tests`, several
-    // possible indices, or none.
     let partners = find_partners(&starters, tests, Role::Tests, helper_folders);
 
     // The crates of tests whose names match no starter.

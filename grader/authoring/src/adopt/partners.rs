@@ -179,20 +179,18 @@ pub(super) fn find(starters: &[Names<'_>], others: &[Names<'_>], role: Role) -> 
     let mut is_settled = vec![false; starters.len()];
     let mut is_taken = vec![false; others.len()];
 
-    // `key` selects the name to compare: the path, the Cargo package name or the folder's name.
-    // `form` says whether a word for the role is removed first, so that `lab_ref` becomes `lab`.
-    for (key, form) in PASSES {
+    for (compared_name, name_form) in PASSES {
         // Group the unmatched crates by the name that this pass compares.
         let mut groups: BTreeMap<String, Group> = BTreeMap::new();
         for (index, starter) in starters.iter().enumerate() {
             if !is_settled[index] {
-                let name = form.apply(key.value(*starter), Role::Starter);
+                let name = name_form.apply(compared_name.value(*starter), Role::Starter);
                 groups.entry(name).or_default().starters.push(index);
             }
         }
         for (index, other) in others.iter().enumerate() {
             if !is_taken[index] {
-                let name = form.apply(key.value(*other), role);
+                let name = name_form.apply(compared_name.value(*other), role);
                 groups.entry(name).or_default().others.push(index);
             }
         }
@@ -211,7 +209,7 @@ pub(super) fn find(starters: &[Names<'_>], others: &[Names<'_>], role: Role) -> 
             // `lab_solution` are, a later pass could only guess, so the ambiguity is final.
             for &starter in &group.starters {
                 partners[starter] = Partner::Ambiguous(group.others.clone());
-                is_settled[starter] = key == Key::Path;
+                is_settled[starter] = compared_name == Key::Path;
             }
         }
     }

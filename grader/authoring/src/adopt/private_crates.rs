@@ -37,8 +37,7 @@ pub(super) fn find<'c>(
         paired.extend([&pair.starter.dir, &pair.solution.dir]);
     }
 
-    // `needed` holds the folders of the crates that starters and tests depend on by path.
-    let needed = find_needed(inputs, candidates, pairs);
+    let dependency_folders = find_needed(inputs, candidates, pairs);
 
     let mut private = Vec::new();
     for candidate in possible_solutions {
@@ -48,7 +47,7 @@ pub(super) fn find<'c>(
         // If this crate's name matches an unreadable crate as a solution's name matches its
         // starter's, this crate is a solution. Keep it private even if another crate needs it.
         let has_unreadable_starter = unreadable.iter().any(|other| is_partner(candidate, other));
-        if has_unreadable_starter || !needed.contains(&candidate.dir) {
+        if has_unreadable_starter || !dependency_folders.contains(&candidate.dir) {
             private.push(candidate);
         }
     }

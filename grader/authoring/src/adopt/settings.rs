@@ -228,7 +228,7 @@ impl Settings {
     /// Returns the higher limit to try after the test of a `failure` reached a limit. The test ran
     /// with these settings plus the higher limits in `tried`. Returns `None` if the test has
     /// reached no limit, or if that limit cannot be raised further.
-    pub(crate) fn next_limit(&self, failure: &CheckRecord, tried: &Needs) -> Option<Need> {
+    pub(crate) fn find_raisable_limit(&self, failure: &CheckRecord, tried: &Needs) -> Option<Need> {
         // If a process cannot be started, the test's panic quotes the system's error `EAGAIN`.
         let quotes_eagain =
             failure.detail.contains("os error 11") || failure.detail.contains("code: 11,");
@@ -319,7 +319,6 @@ impl Settings {
     fn keys(&self) -> Vec<Key> {
         let mut keys = Vec::new();
 
-        // `allows` lists the restricted modules, and `unsafe`, that the policy is to permit.
         let allows = self.all_allows();
         if !allows.is_empty() {
             keys.push(Key::new("", "allows", Vec::from_iter(allows)));
@@ -340,8 +339,6 @@ impl Settings {
             keys.push(Key::new("cases", &name, value));
         }
 
-        // `kinds` selects the kinds of tests to grade, such as unit tests. `ignored` also grades
-        // the tests with `#[ignore]`.
         if !self.kinds.is_empty() {
             keys.push(Key::new("tests", "kinds", self.kinds.clone()));
         }
@@ -395,8 +392,7 @@ impl Settings {
             lines.push("no `policy` penalty".to_owned());
         }
 
-        // `keys` lists everything that goes into exercise.toml. Omit the limits that have the
-        // `USUAL_` values, which adoption gives to every exercise.
+        // Omit the limits that adoption gives to every exercise.
         let limits = self.written_limits();
         for Key { table, name, value } in self.keys() {
             match name.as_str() {

@@ -129,7 +129,6 @@ impl Summary {
             return Ok(());
         };
 
-        // `self.groups` holds the names of the exercise's test files and test modules.
         if self.groups.len() < MIN_GROUPS || self.has_assignments {
             return Ok(());
         }

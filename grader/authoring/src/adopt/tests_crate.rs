@@ -38,7 +38,7 @@ struct MovedTests<'c> {
     files: Files,
     /// The root file of each test program in the reference, with the target of `source` that it
     /// comes from.
-    roots: BTreeMap<String, &'c Target>,
+    target_by_root: BTreeMap<String, &'c Target>,
 }
 
 /// Returns whether the crate `tests` tests the exercise of `pair` from outside. Otherwise `tests`
@@ -113,14 +113,13 @@ impl<'c> MovedTests<'c> {
                 .filter(|target| target.is_test()),
         );
 
-        // Give the root file of each target its new path. `roots` remembers which target each new
-        // root file comes from.
-        let mut roots = BTreeMap::new();
+        // Give the root file of each target its new path.
+        let mut target_by_root = BTreeMap::new();
         let mut new_path_of_root = BTreeMap::new();
         for target in targets {
             let old_path = source.root(target);
             let new_path = moved_root(source, &old_path);
-            roots.insert(new_path.clone(), target);
+            target_by_root.insert(new_path.clone(), target);
             new_path_of_root.insert(old_path, new_path);
         }
 
@@ -151,7 +150,7 @@ impl<'c> MovedTests<'c> {
         Ok(Self {
             source,
             files,
-            roots,
+            target_by_root,
         })
     }
 
@@ -194,9 +193,11 @@ impl<'c> MovedTests<'c> {
             return;
         };
 
-        // `self.roots` maps the root file of each test program to the original target. Find the
-        // root file that the library has become.
-        let Some((library_root, _)) = self.roots.iter().find(|(_, target)| **target == library)
+        // Find the root file that the library has become.
+        let Some((library_root, _)) = self
+            .target_by_root
+            .iter()
+            .find(|(_, target)| **target == library)
         else {
             return;
         };
@@ -204,7 +205,7 @@ impl<'c> MovedTests<'c> {
         let texts = rust_texts(&self.files);
         let shared_path = format!("{}_shared.rs", library_root.trim_end_matches(".rs"));
 
-        for root in self.roots.keys() {
+        for root in self.target_by_root.keys() {
             if *root == library_root || !imports_crate(&texts, root, &library.name) {
                 continue;
             }
@@ -225,8 +226,8 @@ impl<'c> MovedTests<'c> {
         for module in modules::read(&texts, &library_root, Cfg::host()) {
             library_files.insert(module.file.clone(), self.files[&module.file].clone());
         }
-        if self.roots.len() > 1 && !has_test_functions(&library_files) {
-            self.roots.remove(&library_root);
+        if self.target_by_root.len() > 1 && !has_test_functions(&library_files) {
+            self.target_by_root.remove(&library_root);
             self.files.remove(&library_root);
         }
     }
@@ -238,9 +239,8 @@ impl<'c> MovedTests<'c> {
         let mut entries = Vec::new();
         let mut has_special_settings = false;
 
-        // `self.roots` maps the root file of each test program to its target in the crate of tests.
-        // Keep that target's edition and its `test` and `harness` settings.
-        for (path, target) in &self.roots {
+        // Keep the edition of each target, and its `test` and `harness` settings.
+        for (path, target) in &self.target_by_root {
             let mut settings = toml::Table::new();
             if target.edition != copy.source.package.edition {
                 settings.insert("edition".to_owned(), target.edition.as_str().into());
@@ -260,9 +260,9 @@ impl<'c> MovedTests<'c> {
         }
 
         // Cargo would take every file such as `tests/NAME.rs` for a test program, even a file that
-        // is only a module. `test_name` recognises these paths.
+        // is only a module.
         let discovered_roots = self.files.keys().filter(|path| test_name(path).is_some());
-        let cargo_finds_same_roots = self.roots.keys().eq(discovered_roots);
+        let cargo_finds_same_roots = self.target_by_root.keys().eq(discovered_roots);
 
         let manifest = &mut copy.manifest;
         let package = manifest.section("package");

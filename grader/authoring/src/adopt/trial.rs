@@ -48,9 +48,7 @@ pub(super) async fn run(
     let refusals = build_faults::refusals(&error);
     exercise.settings.allow_unsafe_if_refused(refusals);
 
-    // `blame` turns a failed build into a fault of the instructor's files, unless the host caused
-    // the failure.
-    let error = build_faults::blame(error);
+    let error = build_faults::attribute_to_exercise(error);
     if error.is_input_fault() && exercise.settings != tried_settings {
         return Ok(TrialOutcome::Repeat);
     }
@@ -86,8 +84,8 @@ async fn grade_solution_and_starter(
         Catalog::read(&course, std::slice::from_ref(&id)).map_err(TrialError::InvalidExercise)?;
     let package = &catalog.packages[&id];
 
-    // 2. Grade the solution. `None` means that a test failed, and that adoption has reacted by
-    //    changing the exercise's settings or by skipping tests.
+    // 2. Grade the solution. A failed test changes the exercise's settings or is skipped, which
+    // calls for another trial.
     let Some(solution_checks) = grade_solution(grader, &course, package, exercise).await? else {
         return Ok(TrialOutcome::Repeat);
     };
@@ -95,8 +93,7 @@ async fn grade_solution_and_starter(
     exercise.failures.require_no_limits(&id)?;
 
     // 3. Adoption took the graded test files out of the starter's `tests/`. Put back the files that
-    //    no graded test uses, and try the changed starter in another trial. `exercise.copies` has
-    //    the files that adoption copies into the course, including the starter's.
+    // no graded test uses, and try the changed starter in another trial.
     let starter_tests = &mut exercise.starter_tests;
     if starter_tests.restore_unused(package, &mut exercise.copies) {
         return Ok(TrialOutcome::Repeat);
@@ -140,9 +137,8 @@ async fn grade_solution_and_starter(
     let rules = &catalog.rules;
     counts.lazy = lazy::find_best(grader, package, rules, &counts.passed_by_starter).await?;
 
-    // 7. `finish_trials` makes the settings final. If the solution came close to the CPU limit, it
-    //    also raises that limit, since students' code may be slower. It then returns the slowest
-    //    test, and otherwise `None`.
+    // 7. Make the settings final. A CPU limit that the solution came close to is raised, since
+    // students' code may be slower.
     if let Some(problem) = &exercise.problem {
         let search = problem.find_time_limit(grader, &course, package, &solution_checks);
         let (cpu_ms, remarks) = search.await?;
@@ -202,8 +198,6 @@ async fn grade_solution(
         return Ok(None);
     }
 
-    // `examine` repeats tests to find flaky ones. It skips each failed test, or adds the
-    // permissions and limits that the test needs to the settings.
     let solution = BuiltSolution {
         grader,
         course,
@@ -213,7 +207,9 @@ async fn grade_solution(
         checks: &checks,
     };
     let failures = &mut exercise.failures;
-    let passes_all = failures.examine(&solution, &mut exercise.settings).await?;
+    let passes_all = failures
+        .adjust_settings_or_skip(&solution, &mut exercise.settings)
+        .await?;
     if passes_all {
         return Ok(Some(checks));
     }

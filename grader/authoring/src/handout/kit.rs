@@ -32,19 +32,17 @@ pub(super) fn write(
         leaks::withhold_script_outputs(&mut kit, package);
     }
 
-    // 2. Choose the place of each file. `layout.locate` maps a path in the built kit to its path in
-    //    the handout.
+    // 2. Choose the place of each file.
     let id = &package.exercise.id;
     let layout = Layout::new(id, &kit, out);
-    let mut index = kit.clone().map_paths(|path| layout.locate(path));
+    let mut index = kit.clone().map_paths(|path| layout.path_in_handout(path));
 
-    // 3. Copy the libraries and the generated code. `kit.digests` lists these files by path. It
-    //    lists the judge too, but the judge is copied with the other programs.
+    // 3. Copy the libraries and the generated code. The judge is copied with the other programs.
     let mut written_paths = Vec::new();
     let judge = kit.judged.as_ref().map(|judged| &judged.judge);
     for source in kit.digests.keys() {
         if Some(source) != judge {
-            let path = layout.locate(source).display().to_string();
+            let path = layout.path_in_handout(source).display().to_string();
             out.write_file(&path, fs_err::read(source)?)?;
             written_paths.push(path);
         }
@@ -59,14 +57,14 @@ pub(super) fn write(
     for program in &layout.programs {
         let is_acceptor = Some(program.source) == kit.acceptor.as_deref();
         if is_acceptor || !options.public_only {
-            let path = layout.locate(program.source).display().to_string();
+            let path = layout.path_in_handout(program.source).display().to_string();
             out.write_program(&path, &fs_err::read(program.source)?)?;
             written_paths.push(path);
         }
     }
 
-    // 5. Write the index. `write_program` has stripped the symbols from the programs, so take the
-    //    digests of the written files from `out`.
+    // 5. Write the index. The programs have lost their symbols, so take the digests of the written
+    // files.
     index.digests.clear();
     for path in written_paths {
         let digest = out.digests[&path].clone();
@@ -101,8 +99,6 @@ impl<'a> Layout<'a> {
             destination: PathBuf::from(format!("kit/{id}/{name}")),
         };
 
-        // The judge decides the hidden checks. The other programs are built from the reference: its
-        // workloads (`baseline`), its runner for hidden checks, and its tests.
         let mut programs = Vec::new();
         if let Some(judged) = &kit.judged {
             programs.push(in_own_folder(&judged.judge, "judge"));
@@ -117,8 +113,6 @@ impl<'a> Layout<'a> {
             programs.push(in_own_folder(acceptor, "acceptor"));
         }
 
-        // `dependencies` is the folder of compiled libraries, and `generated` the output folder of
-        // the reference's build script.
         let mut folders = vec![Placement {
             source: &kit.dependencies,
             destination: PathBuf::from("kit/lib"),
@@ -141,7 +135,7 @@ impl<'a> Layout<'a> {
     /// compiles its path crates separately. The later build then gets its digest as a suffix:
     /// `libutil-DIGEST.rlib`. The compiler still finds the file, because it accepts any suffix and
     /// picks by the crate's hash. The library's `.rmeta` file gets the same suffix.
-    fn locate(&self, source: &Path) -> PathBuf {
+    fn path_in_handout(&self, source: &Path) -> PathBuf {
         let usual = self.usual_path(source);
         let Some((stem, extension)) = usual.file_stem().zip(usual.extension()) else {
             return usual;

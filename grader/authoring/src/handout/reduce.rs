@@ -14,8 +14,6 @@ use moulinette_model::ids::{CheckId, CheckKind};
 pub(super) fn package(whole: &Package, options: Options) -> Result<Package, HandoutError> {
     let mut dropped = Vec::new();
     for check in &whole.checks {
-        // `public_only` keeps only lints, cases and the tests that cargo would run.
-        // Tests that are marked secret are omitted too, unless `secret_tests` is set.
         let is_public_kind = check.id.kind().is_test() || check.id.kind() == CheckKind::Lint;
         let is_omitted_kind = options.public_only && !is_public_kind;
         if is_omitted_kind || is_omitted_test(whole, &check.id, options) {

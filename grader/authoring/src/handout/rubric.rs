@@ -142,12 +142,7 @@ fn to_table(criterion: &Criterion) -> serde_json::Value {
         "weights": weights,
     });
 
-    // These keys are written only if they differ from their defaults:
-    //
-    // - `manual`: the points are given by hand.
-    // - `cap`: the most points that this criterion can earn, if that is less than `points`.
-    // - `per_finding`: the points that each finding of a lint costs.
-    // - `factor`: multiplies the other numbers, so that the rubric's points add up to 100.
+    // These keys are written only if they differ from their defaults.
     if criterion.manual {
         table["manual"] = json!(true);
     }

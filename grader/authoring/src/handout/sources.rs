@@ -148,8 +148,7 @@ impl Crates {
         let folder = format!("templates/{id}");
         let manifest = PortableManifest::starter(course, id, &package.suite);
 
-        // `export` returns the starter's rewritten manifest and the files of its path crates. It
-        // takes a function that chooses a new folder for each path crate. Here they do not move.
+        // In a handout, the path crates do not move.
         let same_folder = str::to_owned;
         let mut exported = manifest.export(course, &same_folder)?;
         let own_manifest = exported.remove_entry(&format!("{folder}/Cargo.toml"));

@@ -127,7 +127,7 @@ impl Passages {
     /// `source`. This is much faster than [`Self::add_code`]. Any copied text that is as long as
     /// two pieces contains a whole piece, and is therefore found.
     pub(super) fn add_pieces(&mut self, source: &str, bytes: &[u8]) {
-        for piece in normalize(bytes).chunks(MAX_OF_PIECE) {
+        for piece in strip_whitespace(bytes).chunks(MAX_OF_PIECE) {
             if piece.len() >= MIN_LENGTH {
                 self.add(Kind::Code, source, piece.to_vec());
             }
@@ -156,7 +156,7 @@ impl Passages {
     }
 
     /// Returns the indices of the passages that occur in `text`. The text must come from
-    /// [`normalize`].
+    /// [`strip_whitespace`].
     pub(super) fn find(&self, text: &[u8]) -> BTreeSet<usize> {
         let mut found = BTreeSet::new();
 
@@ -178,7 +178,7 @@ impl Passages {
 
 /// Returns `bytes` without white space, and without the zero bytes that UTF-16 puts between
 /// letters.
-pub(super) fn normalize(bytes: &[u8]) -> Vec<u8> {
+pub(super) fn strip_whitespace(bytes: &[u8]) -> Vec<u8> {
     let mut text = bytes.to_vec();
     text.retain(|byte| is_kept(*byte));
     text

@@ -5,7 +5,7 @@ use std::borrow::Cow;
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use super::passages::{Passages, normalize};
+use super::passages::{Passages, strip_whitespace};
 use moulinette_compile::crate_code::CrateCode;
 use moulinette_compile::kit::ExerciseKit;
 use moulinette_course::catalog::Package;
@@ -45,7 +45,7 @@ pub(super) struct Published<'a> {
     /// counts as public.
     pub(super) for_students: Vec<Cow<'a, [u8]>>,
     /// All other published files, which are searched for the solution.
-    pub(super) searched: Vec<File<'a>>,
+    pub(super) files_to_search: Vec<File<'a>>,
     /// The paths of the Rust files in `src/` that the starter and the reference have with the same
     /// contents, and that neither crate compiles.
     stray_code: BTreeSet<String>,
@@ -86,7 +86,7 @@ impl<'a> Published<'a> {
 
     /// Sorts the files of the exercise's starter for the search for leaked solutions. Its modules
     /// and tests were written for students, and go into `self.for_students`. All other files go
-    /// into `self.searched`, to be searched for the code of `solution`.
+    /// into `self.files_to_search`, to be searched for the code of `solution`.
     fn add_starter(&mut self, course: &'a Course, package: &Package, solution: &CrateCode) {
         let id = &package.exercise.id;
         let folder = format!("templates/{id}");
@@ -116,13 +116,13 @@ impl<'a> Published<'a> {
             if solution.code.contains_key(path) {
                 self.stray_code.insert(path.to_owned());
             }
-            self.searched.push(File::new(location, path, bytes));
+            self.files_to_search.push(File::new(location, path, bytes));
         }
     }
 
     /// Divides the files of the public tests into two groups for the search for leaks. The tests'
     /// code was written for students, and goes into `self.for_students`. Their data, the cases and
-    /// the doctests go into `self.searched`, to be searched for the code of `solution`.
+    /// the doctests go into `self.files_to_search`, to be searched for the code of `solution`.
     fn add_tests(&mut self, course: &Course, package: &'a Package, solution: &CrateCode) {
         let id = &package.exercise.id;
         let suite = &package.suite;
@@ -141,22 +141,23 @@ impl<'a> Published<'a> {
             }
 
             // A file is compiled if it is the root file of a test program, or if a test includes
-            // it. `is_test_code` rejects a file that is a copy of the solution.
+            // it.
             let is_root = suite.targets.iter().any(|target| target.path == path);
             let is_compiled = is_root || suite.listing.files.included.contains(path);
             let has_namesake = suite.test_work.namesakes.contains_key(path);
-            let has_work = has_namesake || !work.find(&normalize(bytes)).is_empty();
+            let has_work = has_namesake || !work.find(&strip_whitespace(bytes)).is_empty();
             if is_compiled && !has_work && is_test_code(path, bytes, solution) {
                 self.for_students.push(bytes.into());
             } else {
                 let location = format!("reference/{id}/{path}");
-                self.searched.push(File::new(&location, path, bytes));
+                self.files_to_search.push(File::new(&location, path, bytes));
             }
         }
 
         for (path, bytes) in suite.public_case_files() {
             let location = format!("exercises/{id}/{path}");
-            self.searched.push(File::new(&location, &path, bytes));
+            self.files_to_search
+                .push(File::new(&location, &path, bytes));
         }
 
         // The unit tests inside the solution's source files were written for students too.
@@ -168,7 +169,7 @@ impl<'a> Published<'a> {
         for example in suite.graded_examples() {
             let location = format!("reference/{id}/{}", example.rustdoc_name);
             let name = format!("spec/{}", example.name);
-            self.searched
+            self.files_to_search
                 .push(File::new(&location, &name, example.code.as_bytes()));
         }
     }
@@ -178,7 +179,7 @@ impl<'a> Published<'a> {
         let manifest = PortableManifest::starter(course, &package.exercise.id, &package.suite);
         for folder in manifest.path_crates(course).keys() {
             for (path, bytes) in course.below(folder) {
-                self.searched.push(File {
+                self.files_to_search.push(File {
                     is_library_code: path.ends_with(".rs"),
                     ..File::new(path, path, bytes)
                 });
@@ -190,7 +191,7 @@ impl<'a> Published<'a> {
     /// searched for the solution.
     fn add_script_outputs(&mut self, outputs: &ScriptOutputs) {
         for (name, bytes) in outputs {
-            self.searched.push(File {
+            self.files_to_search.push(File {
                 is_generated: true,
                 is_library_code: name.ends_with(".rs"),
                 bytes: bytes.clone().into(),
@@ -219,9 +220,9 @@ fn is_test_code(path: &str, bytes: &[u8], solution: &CrateCode) -> bool {
         return false;
     }
 
-    let text = normalize(bytes);
+    let text = strip_whitespace(bytes);
     for code in solution.code.values() {
-        let code = normalize(code.as_bytes());
+        let code = strip_whitespace(code.as_bytes());
         if !code.is_empty() && text.starts_with(&code) {
             return false;
         }
@@ -241,7 +242,6 @@ pub(super) fn private_files<'a>(course: &'a Course, package: &Package) -> Vec<(&
     for (location, bytes) in course.below(&folder) {
         let path = &location[folder.len()..];
 
-        // `undecided` lists the files that students get only if a test uses them.
         let is_unused = suite.undecided.contains(path) && !used.contains(path);
         if is_unused || suite.secret.contains(path) {
             files.push((location, bytes));

@@ -46,9 +46,6 @@ impl Decision {
     /// file's contents. Returns `None` for the solution's source code and for files such as the
     /// manifest, which need no explanation.
     fn about(path: &str, bytes: &[u8], suite: &Suite) -> Option<Self> {
-        // `suite.files` holds the files that the tests are given. `used` says which files were seen
-        // in use when the reference's tests were compiled and run. A file is `included` if a test
-        // is compiled from it, and `read` if a test opens it while running.
         let is_provided = suite.files.get(path).is_some_and(|given| given == bytes);
         let used = &suite.listing.files;
         let mut including = Vec::from_iter(&suite.listing.programs);
@@ -57,16 +54,8 @@ impl Decision {
         let is_in_secret_unit_test = !including.is_empty() && !is_in_unit_test;
         let is_root = suite.targets.iter().any(|target| target.path == path);
 
-        // Four lists of `suite` matter here:
-        //
-        // - `secret`: files that are kept secret, such as those of secret tests.
-        // - `work`: files of which students write their own version.
-        // - `withheld`: files that a test uses, but that stay private because the solution is
-        //   compiled from them. This is unrelated to results that are withheld until the due date.
-        // - `undecided`: files that students get only if a test uses them.
-        //
-        // A provided file that is not the root of a test program is `Listed`: `data` in
-        // exercise.toml lists it.
+        // A provided file that is not the root of a test program must come from `data` in
+        // exercise.toml.
         if suite.secret.contains(path) && is_in_secret_folder(path) {
             Some(Self::InSecretFolder)
         } else if suite.secret.contains(path) || is_in_secret_unit_test {
@@ -147,7 +136,6 @@ pub fn describe_files(course: &Course, package: &Package) -> Vec<String> {
     let suite = &package.suite;
     let folder = format!("reference/{id}/");
 
-    // A `Decision` is a reason for publishing a file, or for keeping it private.
     let mut names_by_decision: BTreeMap<Decision, Vec<String>> = BTreeMap::new();
     for (location, bytes) in course.below(&folder) {
         let path = &location[folder.len()..];

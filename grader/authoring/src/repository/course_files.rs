@@ -235,7 +235,7 @@ impl Writer<'_> {
         let bytes = &course.files[path];
         let current_digests = &course.digests[path];
 
-        // `place` differs from `path` if the student has renamed the exercise's folder.
+        // The student may have renamed the exercise's folder.
         let place = course.locate(path);
 
         // The student lacks the file.

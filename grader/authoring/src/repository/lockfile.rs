@@ -102,9 +102,8 @@ pub fn update(root: &Path, course: &Course, exercises: &[ExerciseId]) -> Result<
 
     let mut existing = None;
     if path.exists() {
-        // `resolve` runs `cargo update --workspace`. With `--frozen`, cargo fails if it would have
-        // to change the file or use the network.
-        let is_complete = resolve(root, &["--frozen"]).is_ok();
+        // With `--frozen`, cargo fails if it would have to change the file or use the network.
+        let is_complete = run_cargo_update(root, &["--frozen"]).is_ok();
         if is_complete {
             return Ok(());
         }
@@ -115,8 +114,8 @@ pub fn update(root: &Path, course: &Course, exercises: &[ExerciseId]) -> Result<
 
     // Let cargo remove the unused entries. `--offline` is only a fallback, because it makes cargo
     // prefer whichever versions it has downloaded. If both fail, the first error is returned.
-    let online = resolve(root, &[]);
-    if online.is_err() && resolve(root, &["--offline"]).is_ok() {
+    let online = run_cargo_update(root, &[]);
+    if online.is_err() && run_cargo_update(root, &["--offline"]).is_ok() {
         return Ok(());
     }
     online
@@ -148,7 +147,7 @@ pub(crate) fn with_course_versions(
 }
 
 /// Lets cargo add the missing entries to the lockfile in `root`, and remove the unused ones.
-fn resolve(root: &Path, options: &[&str]) -> Result<(), LockError> {
+fn run_cargo_update(root: &Path, options: &[&str]) -> Result<(), LockError> {
     let mut cargo = Command::new("cargo");
     cargo
         .args(["update", "--workspace", "--quiet", "--color=never"])

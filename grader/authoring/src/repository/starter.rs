@@ -42,11 +42,8 @@ pub(super) fn files(
             continue;
         }
 
-        // `files` already has the tests and their data as they are graded. If the starter's copy of
-        // such a file differs, the graded copy is kept.
-        //
-        // `suite.cut` lists the files from which the tests of other assignments were removed. The
-        // starter's copy would still have those tests, so it is skipped.
+        // The graded copy of a test or its data wins over the starter's copy. The starter's copy
+        // must not bring back the tests of other assignments either.
         let conflicts_with_graded = files.get(&path).is_some_and(|graded| graded != original);
         let belongs_to_other_assignment = package.suite.cut.contains(name);
         if !conflicts_with_graded && !belongs_to_other_assignment {
@@ -79,9 +76,8 @@ pub(super) fn files(
     let statement = statement::render(course, package, language);
     files.insert(format!("{id}/STATEMENT.md"), statement.into_bytes());
 
-    // `export` returns the files of the path crates, and a Cargo.toml that points to their folders
-    // in the repository. That manifest replaces the Cargo.toml that was translated above, so it
-    // must be translated too.
+    // The exported manifest points to the path crates in the repository. It replaces the Cargo.toml
+    // that was translated above, so it must be translated too.
     files.extend(manifest.export(course, &workspace::locate)?);
     for earlier in &package.exercise.earlier {
         files.retain(|path, _| !Path::new(path).starts_with(earlier.id.as_str()));
@@ -216,7 +212,7 @@ pub(super) fn find_renamed(root: &Path, catalog: &Catalog, id: &ExerciseId) -> O
 fn public_tests(package: &Package) -> Files {
     let id = &package.exercise.id;
     let mut files = Files::new();
-    for (path, bytes) in package.suite.files_for(false) {
+    for (path, bytes) in package.suite.public_files() {
         files.insert(format!("{id}/{path}"), bytes.to_vec());
     }
 

@@ -47,8 +47,8 @@ pub(super) fn separate(
         }
     }
 
-    // The candidates are the starters without profiles and patches (`has_root_tables`), each with
-    // the names that it and its path crates would add.
+    // The candidates are the starters without profiles and patches, each with the names that it and
+    // its path crates would add.
     let mut candidates: BTreeMap<&ExerciseId, Vec<String>> = BTreeMap::new();
     for (id, starter) in starters.iter() {
         if starter.contents.has_root_tables() {

@@ -74,9 +74,7 @@ fn hunks(original: &str, edited: &str) -> String {
             body_start = change.removed.start;
         }
 
-        // Append the removed and the added lines. `removal` replaces the middle of a long run of
-        // removed lines with a count.
-        body.extend(removal(&old[change.removed.clone()]));
+        body.extend(abridge_removed_lines(&old[change.removed.clone()]));
         body.extend(new[change.added.clone()].iter().copied().map(Line::Added));
 
         let next_change_start = changes
@@ -96,7 +94,6 @@ fn hunks(original: &str, edited: &str) -> String {
 
         text += &render(&hunk, &old, body_start);
 
-        // `hunk.end` counts from the end of the previous hunk, and includes the trailing context.
         previous_end += hunk.end;
         body.clear();
     }
@@ -117,7 +114,7 @@ fn list_changes(old: &[&str], new: &[&str]) -> Vec<Change> {
 }
 
 /// Returns the lines of a hunk that remove `lines`. The middle of a long removal is only counted.
-fn removal<'a>(lines: &[&'a str]) -> Vec<Line<'a>> {
+fn abridge_removed_lines<'a>(lines: &[&'a str]) -> Vec<Line<'a>> {
     let mut removal: Vec<_> = lines.iter().copied().map(Line::Removed).collect();
     if lines.len() > 3 * QUOTED {
         let middle = QUOTED..lines.len() - QUOTED;

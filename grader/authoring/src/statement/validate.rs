@@ -11,9 +11,8 @@ const POINTS: &str = "{{points}}";
 /// exactly once. The text must mention no unknown requirement. Returns one message per problem.
 pub fn validate(source: &str, requirements: &[Requirement]) -> Vec<String> {
     let mut problems = Vec::new();
-    // `shown` collects the placeholders. A range counts as one placeholder for each requirement in
-    // the range.
-    let mut shown = Vec::new();
+    // A range counts as one placeholder for each requirement in the range.
+    let mut placeholders = Vec::new();
     let mut is_in_code_block = false;
     for (number, line) in (1..).zip(source.lines()) {
         if line.starts_with("```") {
@@ -21,8 +20,8 @@ pub fn validate(source: &str, requirements: &[Requirement]) -> Vec<String> {
         }
 
         match Line::parse(line, requirements) {
-            Line::Requirements(selected) => shown.extend(selected.iter().map(placeholder_of)),
-            Line::Points(_) => shown.push(POINTS.to_owned()),
+            Line::Requirements(selected) => placeholders.extend(selected.iter().map(placeholder_of)),
+            Line::Points(_) => placeholders.push(POINTS.to_owned()),
             Line::Invariants | Line::Completion => {}
             Line::Invalid => problems.push(format!(
                 "line {number}: invalid placeholder `{line}`; use `points`, `invariants`, `completion`, `requirements` or `requirements R1-R3` with IDs from exercise.toml"
@@ -42,9 +41,9 @@ pub fn validate(source: &str, requirements: &[Requirement]) -> Vec<String> {
 
     // A statement without a placeholder for requirements gets all requirements at its end.
     if !places_requirements(source, requirements) {
-        shown.extend(requirements.iter().map(placeholder_of));
+        placeholders.extend(requirements.iter().map(placeholder_of));
     }
-    problems.extend(check_shown_once(&shown, requirements));
+    problems.extend(check_shown_once(&placeholders, requirements));
     problems
 }
 

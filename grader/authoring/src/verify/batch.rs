@@ -73,9 +73,7 @@ impl<'a> Batches<'a> {
         let mut base = reference;
         let mut remaining = members;
         loop {
-            // `combine` merges the variants of `base` into one crate, and leaves out the other
-            // members.
-            let variants = combine(base, &remaining);
+            let variants = combine_variants(base, &remaining);
             let (alike, others): (Vec<_>, Vec<_>) = remaining
                 .iter()
                 .partition(|member| variants.has(member.number));
@@ -134,7 +132,7 @@ impl<'a> Batches<'a> {
 }
 
 /// Combines into one crate the `members` that differ from `base` only in function bodies.
-fn combine<'a>(base: &'a Sources, members: &[Member<'_>]) -> Metamutant<'a> {
+fn combine_variants<'a>(base: &'a Sources, members: &[Member<'_>]) -> Metamutant<'a> {
     let versions = members.iter().map(|member| (member.number, member.sources));
     Metamutant::of(base, versions)
 }
@@ -176,7 +174,7 @@ impl<'a> Batch<'a> {
         }
 
         // Findings, such as warnings, must come from the member's own sources, not the combined
-        // ones. `lint_alone` returns `None` if the grader refuses them or they do not compile.
+        // ones.
         let Some(findings) = binary.lint_alone(member).await? else {
             return Ok(None);
         };
@@ -209,13 +207,9 @@ impl<'a> Batch<'a> {
         let stage = BuildStage::new(self.grader, self.package);
         let scope = self.scope();
 
-        // `versions` is a single crate with the function bodies of all members, among which an
-        // environment variable selects.
-        let mut versions = combine(self.base, &self.members);
+        let mut versions = combine_variants(self.base, &self.members);
 
         while versions.len() >= MIN_MEMBERS {
-            // `?` returns the errors of the grader itself. The inner `Err` holds the results of
-            // sources that were refused or did not compile.
             match stage
                 .build(versions.sources(), BuildMode::Clean(&scope))
                 .await?
@@ -247,7 +241,7 @@ impl<'a> Batch<'a> {
         for member in &self.members {
             match member.checks {
                 Some(checks) => ids.extend_from_slice(checks),
-                None => return Scope::Unmeasured,
+                None => return Scope::WithoutBudgets,
             }
         }
         Scope::Only(ids)

@@ -94,7 +94,7 @@ pub(super) fn core_case<'p>(course: &Course, package: &Package) -> Option<Verify
     }
 
     let reference = reference::sources(course, package);
-    let only_core = core_api::stub_others(&reference, &starter(course, package), core);
+    let only_core = core_api::stub_outside_core(&reference, &starter(course, package), core);
     let location = format!("{}: core", settings_path(package));
     let rule = "the checks of invariants must call only core operations";
     Some(uncapped_case(package, location, only_core, rule))
@@ -130,12 +130,10 @@ pub(super) fn mutant_cases<'p>(
             let mut first_check = mutant.invariant_checks(package);
             first_check.truncate(1);
 
-            // `case_for_any` makes a case that expects this check to fail. Give that case the
-            // sources in which `stub_others` has put `todo!()`.
             cases.push(VerifyCase {
                 location: format!("{location} with `todo!()` outside the core operations"),
-                sources: core_api::stub_others(&mutant.sources, &starter, core),
-                ..mutant.case_for_any(first_check)
+                sources: core_api::stub_outside_core(&mutant.sources, &starter, core),
+                ..mutant.case_failing_any(first_check)
             });
         }
     }

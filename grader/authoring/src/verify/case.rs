@@ -171,7 +171,7 @@ impl<'a> Job<'a> {
 
         let checks = match self.scope.functional.as_ref()? {
             Scope::Only(ids) | Scope::FailFast(ids) => Some(ids.as_slice()),
-            Scope::All | Scope::Unmeasured => None,
+            Scope::All | Scope::WithoutBudgets => None,
         };
         Some(Member {
             number: self.number,
@@ -288,8 +288,7 @@ impl SplitScope {
 
         let has_budgets = !budget_ids.is_empty();
         let functional = match scope {
-            // `Unmeasured` selects every check except the budgets.
-            Scope::All | Scope::Unmeasured => Some(Scope::Unmeasured),
+            Scope::All | Scope::WithoutBudgets => Some(Scope::WithoutBudgets),
             // The scope lists nothing but budgets.
             _ if has_budgets && functional_ids.is_empty() => None,
             Scope::Only(_) => Some(Scope::Only(functional_ids)),

@@ -54,8 +54,6 @@ impl Coverage {
         for (code, concept) in concepts {
             let is_covered = covered.contains(code.as_str());
 
-            // `unchecked` holds the author's reason for leaving the concept without a check, if
-            // any.
             match &concept.unchecked {
                 None if is_covered => coverage.checked += 1,
                 None => coverage.report(

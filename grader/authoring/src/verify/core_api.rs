@@ -54,7 +54,7 @@ pub(super) fn names(sources: &Sources) -> BTreeSet<String> {
 
 /// Returns a copy of `sources` in which only the core operations are solved. `core` has their
 /// names. Every other function that has a `todo!` in `starter` gets a body that panics.
-pub(super) fn stub_others(sources: &Sources, starter: &Sources, core: &[String]) -> Sources {
+pub(super) fn stub_outside_core(sources: &Sources, starter: &Sources, core: &[String]) -> Sources {
     let mut to_stub = BTreeSet::new();
     for text in starter.files.values() {
         for function in functions(text) {
@@ -126,7 +126,7 @@ mod tests {
                 pub fn iter(&self) -> impl Iterator { 4..5 } } }
             impl Debug for Id { fn fmt(&self) { 6; } } impl Display for Id { fn fmt(&self) { 7; } }";
 
-        let stubbed = stub_others(
+        let stubbed = stub_outside_core(
             &sources(solution),
             &sources(&starter),
             &["Log::push".to_owned()],

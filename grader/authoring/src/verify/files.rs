@@ -124,7 +124,6 @@ fn required_paths(course: &Course, package: &Package) -> Vec<String> {
         paths.push(format!("exercises/{id}/{name}"));
     }
 
-    // `entry` is the path of the crate's root file, such as `src/lib.rs`.
     paths.push(format!("reference/{id}/{}", package.exercise.entry));
     paths.push(format!("templates/{id}/Cargo.toml"));
     paths.push(format!("rubrics/{id}.toml"));

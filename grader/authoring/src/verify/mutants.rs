@@ -131,8 +131,6 @@ pub fn read(course: &Course, package: &Package) -> Result<Vec<Mutant>, Vec<Probl
         };
         let location = format!("{path}: {kind} `{}`", declared.name);
 
-        // A declaration names the checks that must catch the mutant, which are validated first. It
-        // also has a replacement of text, which `apply` makes in a copy of the reference.
         match declared
             .validate(package)
             .and_then(|()| declared.apply(&reference))
@@ -212,7 +210,7 @@ impl Mutant {
 
     /// Returns the mutant as a job for the command `verify`, which expects the mutant to fail at
     /// least one of `checks`.
-    pub(super) fn case_for_any<'p>(&self, checks: Vec<CheckId>) -> VerifyCase<'p> {
+    pub(super) fn case_failing_any<'p>(&self, checks: Vec<CheckId>) -> VerifyCase<'p> {
         let mistake = self.declared.mistake.clone();
         VerifyCase {
             scope: Scope::Only(checks.clone()),

@@ -92,7 +92,7 @@ pub(super) fn template_case<'p>(
     let scope = if must_fail_budget {
         Scope::All
     } else {
-        Scope::Unmeasured
+        Scope::WithoutBudgets
     };
     Some(VerifyCase {
         location: template_location(package),

@@ -270,7 +270,7 @@ fn choose_scope(expected: &Expected, wanted: &Verdicts) -> Scope {
     let scope = if lists_budget || passes_all {
         Scope::All
     } else {
-        Scope::Unmeasured
+        Scope::WithoutBudgets
     };
     if expected.extensions != Some(false) {
         return scope;

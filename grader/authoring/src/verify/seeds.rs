@@ -66,7 +66,7 @@ pub async fn run(
             for mutant in mutants {
                 if mutant.declared.safety {
                     // This case expects at least one of these checks to fail.
-                    cases.push(mutant.case_for_any(mutant.invariant_checks(package)));
+                    cases.push(mutant.case_failing_any(mutant.invariant_checks(package)));
                 }
             }
         }
@@ -106,7 +106,7 @@ async fn run_cases(
     grader.env.optimise_judge_for(package, gradings).await?;
 
     // Cases that differ from the reference only in function bodies are compiled together into one
-    // program, a batch, to save time. Each case is a candidate `Member` of a batch.
+    // program, a batch, to save time.
     let mut members = Vec::new();
     for (number, case) in cases.iter().enumerate() {
         members.push(Member {

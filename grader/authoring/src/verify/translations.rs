@@ -88,8 +88,6 @@ fn check_settings(package: &Package, rules: &CourseRules) -> Vec<Problem> {
         problems: Vec::new(),
     };
 
-    // `check` takes the ID of the item that has the text, the text's key in the TOML file, and the
-    // text with its translations. Problems are reported against `checker.file`.
     checker.check(exercise.id.as_str(), "title", &exercise.title);
     checker.check(exercise.id.as_str(), "summary", &exercise.summary);
     for requirement in &exercise.requirements {

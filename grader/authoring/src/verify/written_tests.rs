@@ -224,8 +224,7 @@ impl<'p> Prover<'p> {
             return Ok(None);
         };
 
-        // The runner is the compiled program that hidden checks call. It may contain several
-        // mutants, and the environment of `version` selects this one.
+        // The runner may contain several mutants, and the environment selects this one.
         let programs = Programs {
             runner: Some(Arc::clone(&version.runner)),
             ..Programs::default()

@@ -154,8 +154,7 @@ impl<E: Expansion> RawMessage<E> {
             None => String::new(),
         };
 
-        // The children are the `note:` and `help:` lines below the message. `related` collects
-        // their spans.
+        // The children are the `note:` and `help:` lines below the message.
         let mut help = Vec::new();
         let mut related = Vec::new();
         let mut suggestion = None;

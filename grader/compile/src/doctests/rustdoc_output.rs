@@ -120,8 +120,7 @@ pub fn parse(json: &[u8], library: &Target, host: &str) -> Result<Vec<Listed>, P
         let code = extracted.program();
 
         // An example that must be a crate's root gets a program of its own, keyed by its index. The
-        // others become modules of one shared program per edition. `test` is the path of the
-        // example's test function in its program.
+        // others become modules of one shared program per edition.
         let (root_example, test) = if must_be_root(attributes, edition, &code) {
             (Some(index), TEST.to_owned())
         } else {

@@ -20,7 +20,7 @@ pub(super) struct Item {
     /// The item's name in reports, such as `Stack::pop`.
     pub(super) name: String,
     /// The word that a test contains if it uses the item.
-    pub(super) keyword: String,
+    pub(super) search_word: String,
     /// The type that the item should have or return, such as `Option<T>`.
     pub(super) expected: String,
     /// The generics, parameters and `where` clause, as Rust code, of a function that can contain
@@ -37,7 +37,7 @@ pub(super) struct Item {
 #[derive(Clone, Default)]
 struct Owner {
     /// The text that precedes an item's name in reports, such as `Stack::`.
-    prefix: String,
+    name_prefix: String,
     generics: Generics,
     /// The meaning of `Self`, such as `Stack<T>`.
     self_type: TokenStream,
@@ -60,7 +60,7 @@ struct Owner {
 pub(super) fn read(declaration: &syn::Item, public_path: &str) -> Vec<Item> {
     let module = format!("crate::{SUBMISSION}::{public_path}");
     let module = Owner {
-        prefix: public_path.to_owned(),
+        name_prefix: public_path.to_owned(),
         path: module.trim_end_matches("::").parse().unwrap_or_default(),
         ..Owner::default()
     };
@@ -86,7 +86,7 @@ fn read_fields(definition: &ItemStruct, public_path: &str) -> Vec<Item> {
     let (_, arguments, _) = definition.generics.split_for_impl();
     let self_type = quote!(#name #arguments);
     let owner = Owner {
-        prefix: format!("{public_path}{name}."),
+        name_prefix: format!("{public_path}{name}."),
         generics: definition.generics.clone(),
         path: quote!(<#self_type>),
         self_type,
@@ -97,7 +97,7 @@ fn read_fields(definition: &ItemStruct, public_path: &str) -> Vec<Item> {
     for (field, member) in definition.fields.iter().zip(definition.fields.members()) {
         if is_public(&field.vis) {
             let keyword = member.to_token_stream().to_string();
-            let header = header(&owner.generics, &[quote!(owner: &Self)]);
+            let header = function_header(&owner.generics, &[quote!(owner: &Self)]);
             items.push(owner.item(keyword, &field.ty, header, quote!(&owner.#member)));
         }
     }
@@ -117,10 +117,8 @@ fn read_impl(block: &ItemImpl, public_path: &str) -> Vec<Item> {
         _ => self_type.to_string(),
     };
 
-    // An `Owner` holds what the members of the block share, and generates the code for each member.
-    // `prefix` starts a member's name in reports, and `path` precedes the name in code.
     let owner = Owner {
-        prefix: format!("{public_path}{type_name}::"),
+        name_prefix: format!("{public_path}{type_name}::"),
         generics: block.generics.clone(),
         path: match &block.trait_ {
             Some((implemented, _)) => quote!(<#self_type as #implemented>),
@@ -158,14 +156,12 @@ fn read_impl(block: &ItemImpl, public_path: &str) -> Vec<Item> {
             ImplItem::Type(associated) => {
                 let name = &associated.ident;
 
-                // An associated type is checked through a function parameter of that type. `header`
-                // builds the generics and parameters of that function.
-                let header = header(&owner.generics, &[quote!(value: &Self::#name)]);
+                // An associated type is checked through a function parameter of that type.
+                let header = function_header(&owner.generics, &[quote!(value: &Self::#name)]);
                 items.push(Item {
-                    // An item is compared only if some test contains the word `keyword`. Tests use
-                    // associated types such as `Item` or `Output` without naming them, so the
-                    // keyword is the name of the implementing type.
-                    keyword: type_name.clone(),
+                    // Tests use associated types such as `Item` or `Output` without naming them, so
+                    // search the tests for the name of the implementing type.
+                    search_word: type_name.clone(),
                     ..owner.item(name.to_string(), &associated.ty, header, quote!(value))
                 });
             }
@@ -187,7 +183,7 @@ impl Owner {
     /// `expected`.
     fn constant(&self, name: &syn::Ident, expected: &Type) -> Item {
         let path = &self.path;
-        let header = header(&self.generics, &[]);
+        let header = function_header(&self.generics, &[]);
         let imports = &self.imports;
         let value = quote!(&{ #imports #path::#name });
         self.item(name.to_string(), expected, header, value)
@@ -220,8 +216,8 @@ impl Owner {
         let name = &signature.ident;
         let mut call = quote!(#path::#name(#(#arguments),*));
 
-        // If `imports` is set, the function is looked up as a test would find it, with all of the
-        // submission's items imported, instead of by its exact path.
+        // Look the function up as a test would find it, with all of the submission's items
+        // imported, instead of by its exact path.
         if let Some(imports) = &self.imports {
             if signature.receiver().is_some() {
                 // Call the method on an owned value, as a test would. A trait's method that takes
@@ -248,8 +244,7 @@ impl Owner {
             expected = &associated.ty;
         }
 
-        // `header` is the generics, parameters and `where` clause of the generated function.
-        let header = header(&merge(&self.generics, &signature.generics), &parameters);
+        let header = function_header(&merge(&self.generics, &signature.generics), &parameters);
         Some(Item {
             is_async: signature.asyncness.is_some(),
             ..self.item(name.to_string(), expected, header, quote!(&#call))
@@ -264,8 +259,8 @@ impl Owner {
     /// needs. In `expected` and `header`, `Self` is replaced with the actual type.
     fn item(&self, name: String, expected: &Type, header: TokenStream, value: TokenStream) -> Item {
         Item {
-            name: format!("{}{name}", self.prefix),
-            keyword: name,
+            name: format!("{}{name}", self.name_prefix),
+            search_word: name,
             expected: self.replace_self(expected.to_token_stream()).to_string(),
             header: self.replace_self(header).to_string(),
             value: value.to_string(),
@@ -340,7 +335,7 @@ fn merge(outer: &Generics, inner: &Generics) -> Generics {
 
 /// Returns the part of a function between its name and its body: the generics, the `parameters` and
 /// the `where` clause.
-fn header(generics: &Generics, parameters: &[TokenStream]) -> TokenStream {
+fn function_header(generics: &Generics, parameters: &[TokenStream]) -> TokenStream {
     let (generics, _, where_clause) = generics.split_for_impl();
     quote!(#generics(#(#parameters),*) #where_clause)
 }

@@ -146,8 +146,6 @@ impl Kit {
         let cargo = &Reference { cargo, place };
         let mut verdicts = BTreeMap::new();
 
-        // `listed` is one test program of the reference. Tests refer to their program by its
-        // index in the listing.
         for (index, listed) in suite.listing.programs.iter().enumerate() {
             let is_wanted = |test: &&Test| test.program == Some(index) && ids.contains(&test.id);
             let tests: Vec<&Test> = suite.tests.iter().filter(is_wanted).collect();
@@ -184,7 +182,7 @@ fn judge_program(
         verdicts.insert(test.id.clone(), verdict);
     }
 
-    // A failed test may depend on another test that runs in the same process. Doctests (`examples`)
+    // A failed test may depend on another test that runs in the same process. Doctests
     // share no process, so they need no second run. There is no second run after a timeout either,
     // because that test would hang the whole program.
     let has_verdict = |wanted| verdicts.values().any(|verdict| *verdict == wanted);
@@ -234,8 +232,7 @@ fn judge_alone(
 ) -> Result<CargoVerdict, KitError> {
     let started = Instant::now();
 
-    // `example` returns the code example that the test comes from, if the test is a doctest.
-    let has_passed = match example(suite, test) {
+    let has_passed = match find_doctest_example(suite, test) {
         Some(example) => {
             let arguments = ["--include-ignored", doctest_filter(example)];
             let output = cargo.run(listed, &arguments)?;
@@ -262,7 +259,7 @@ fn judge_alone(
 }
 
 /// Returns the example that `test` comes from, if it is a doctest.
-fn example<'s>(suite: &'s Suite, test: &Test) -> Option<&'s Example> {
+fn find_doctest_example<'s>(suite: &'s Suite, test: &Test) -> Option<&'s Example> {
     let examples = &suite.listing.programs[test.program?].examples;
     examples.iter().find(|example| example.test == test.name)
 }

@@ -81,7 +81,7 @@ pub(super) fn for_tests(course: &Course, exercise: &Exercise) -> Manifest {
     let reference = reference_folder(exercise);
 
     // Sort the texts of the reference's files into two groups, to see which group mentions each
-    // crate. `tests` gets all other Rust files, since any of them may contain tests.
+    // crate. Any Rust file outside benchmarks and examples may contain tests.
     let mut tests = Vec::new();
     let mut benches_and_examples = Vec::new();
     for (path, text) in course.texts(&reference) {

@@ -39,15 +39,13 @@ struct Allowed {
 pub(super) fn describe(course: &Course) -> String {
     let Lockfile { package: locked } = parse(course, "Cargo.lock");
 
-    // The roots are the crates that a kit builds directly. `used` also has all their dependencies.
     let roots = root_crates(course, &locked);
-    let used = reachable(&roots, &locked);
+    let with_dependencies = reachable(&roots, &locked);
 
-    // Collect the versions of the third-party crates. Also collect in `direct` the names of the
-    // roots and of the direct dependencies of workspace members.
+    // Collect the versions of the third-party crates, and the names of the direct dependencies.
     let mut direct: BTreeSet<&str> = roots.iter().map(String::as_str).collect();
     let mut third_party = BTreeSet::new();
-    for package in used {
+    for package in with_dependencies {
         // Only the members of the workspace have no `source`.
         if package.source.is_some() {
             third_party.insert((&package.name, &package.version, &package.source));

@@ -208,7 +208,6 @@ fn write_root(
         write(&root.join("Cargo.lock"), lock)?;
     }
 
-    // `exercise.cargo` is the exercise's table `[cargo]`, which becomes cargo's configuration file.
     if !exercise.cargo.is_empty() {
         let config = cargo_config::render(&exercise.cargo, &reference);
         write(&root.join(cargo_config::FILE), config.as_bytes())?;

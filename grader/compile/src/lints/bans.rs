@@ -10,7 +10,7 @@ const IMPLICIT_METHODS: [(&str, &[&str]); 2] = [
 
 /// The reason why a ban would not do what the statement says.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Unusable {
+pub(super) enum BanProblem {
     /// The path names nothing that clippy can forbid.
     Unknown,
     /// Clippy finds the name of a trait, but no calls of its methods.
@@ -21,35 +21,45 @@ pub(super) enum Unusable {
     WrongList,
 }
 
-impl Unusable {
-    /// Returns the reason why `path` cannot be forbidden, if there is one. `warnings` has clippy's
-    /// message for each of its lists of disallowed items in which the path is out of place. `list`
-    /// is the lint whose list has the path, or `None` if all lists have the path.
-    pub(super) fn of(path: &str, list: Option<&str>, warnings: &[String]) -> Option<Self> {
-        let is_a = |kind: &str| warnings.iter().any(|text| text.ends_with(kind));
-        // A derive macro that is also accepted as a type has a trait of the same name.
-        let is_derivable = is_a("a derive macro") && warnings.len() == 1;
-        let is_trait = is_a("a trait") || is_derivable;
+impl BanProblem {
+    /// Returns the reason why `path` cannot be forbidden, if there is one.
+    ///
+    /// Clippy was given `path` in its lists of disallowed methods, types and macros. `warnings` has
+    /// one message for each list that refused the path, such as "expected a function, found a
+    /// macro". `chosen_list` is the list in which the course has the path, or `None` for all lists.
+    pub(super) fn from_warnings(
+        path: &str,
+        chosen_list: Option<&str>,
+        warnings: &[String],
+    ) -> Option<Self> {
+        let clippy_found = |kind: &str| warnings.iter().any(|text| text.ends_with(kind));
+        let has_warning = |start: &str| warnings.iter().any(|text| text.starts_with(start));
 
-        let expects = |kind: &str| warnings.iter().any(|text| text.starts_with(kind));
-        let is_in_wrong_list = match list {
-            Some("disallowed_methods") => expects("expected a function"),
-            Some("disallowed_types") => expects("expected a type"),
-            Some("disallowed_macros") => expects("expected a macro"),
+        let fits_no_list = warnings.len() == DISALLOWING_LINTS.len();
+        if fits_no_list || clippy_found("an associated type") {
+            return Some(Self::Unknown);
+        }
+
+        let is_in_wrong_list = match chosen_list {
+            Some("disallowed_methods") => has_warning("expected a function"),
+            Some("disallowed_types") => has_warning("expected a type"),
+            Some("disallowed_macros") => has_warning("expected a macro"),
             _ => false,
         };
-        // In the list of macros, `std::clone::Clone` forbids `#[derive(Clone)]`.
-        let is_listed_macro = list == Some("disallowed_macros") && !is_in_wrong_list;
 
-        if warnings.len() == DISALLOWING_LINTS.len() || is_a("an associated type") {
-            Some(Self::Unknown)
-        } else if is_trait && !is_listed_macro {
-            Some(Self::Trait)
-        } else if is_in_wrong_list {
-            Some(Self::WrongList)
-        } else {
-            is_operator(path).then_some(Self::Operator)
+        // A derive macro that is also accepted as a type has a trait of the same name.
+        let is_derivable = clippy_found("a derive macro") && warnings.len() == 1;
+        let is_trait = clippy_found("a trait") || is_derivable;
+        // In the list of macros, `std::clone::Clone` forbids `#[derive(Clone)]`.
+        let forbids_macro = chosen_list == Some("disallowed_macros") && !is_in_wrong_list;
+        if is_trait && !forbids_macro {
+            return Some(Self::Trait);
         }
+
+        if is_in_wrong_list {
+            return Some(Self::WrongList);
+        }
+        is_operator(path).then_some(Self::Operator)
     }
 
     /// Returns the problem with `path` in the exercise `id`, and the remedy.
@@ -98,7 +108,7 @@ fn is_operator(path: &str) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use super::{Unusable, is_operator};
+    use super::{BanProblem, is_operator};
 
     #[test]
     fn a_path_must_be_in_the_list_for_its_kind() {
@@ -106,16 +116,22 @@ mod tests {
 
         let warnings = ["function", "type"].map(|kind| format!("expected a {kind}, found a macro"));
         assert_eq!(
-            Unusable::of("std::println", methods, &warnings),
-            Some(Unusable::WrongList)
+            BanProblem::from_warnings("std::println", methods, &warnings),
+            Some(BanProblem::WrongList)
         );
-        assert_eq!(Unusable::of("std::println", macros, &warnings), None);
+        assert_eq!(
+            BanProblem::from_warnings("std::println", macros, &warnings),
+            None
+        );
 
         let warnings = ["expected a function, found a trait".to_owned()];
-        assert_eq!(Unusable::of("std::clone::Clone", macros, &warnings), None);
         assert_eq!(
-            Unusable::of("std::clone::Clone", None, &warnings),
-            Some(Unusable::Trait)
+            BanProblem::from_warnings("std::clone::Clone", macros, &warnings),
+            None
+        );
+        assert_eq!(
+            BanProblem::from_warnings("std::clone::Clone", None, &warnings),
+            Some(BanProblem::Trait)
         );
     }
 

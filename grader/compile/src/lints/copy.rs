@@ -110,7 +110,7 @@ impl<'a> Linter<'a> {
 
             write(&root.join(path), &rewritten.text)?;
             written.disabled.insert(path, rewritten.attributes);
-            written.has_suppressions |= rewritten.may_suppress && !may_suppress;
+            written.has_suppressions |= rewritten.may_still_suppress && !may_suppress;
         }
         Ok(written)
     }

@@ -50,13 +50,12 @@ impl<'a> Linter<'a> {
         let outcome = self
             .builder
             .check_format(self.admitted, &paths, &settings)?;
-        // rustfmt prints differences to standard output, and errors to standard error. `prefix` is
-        // the folder of the submission's copy, which is removed from the printed paths.
-        let prefix = format!("{}/", self.builder.directory.join(CRATE).display());
+        // rustfmt prints differences to standard output, and errors to standard error.
+        let copy_folder = format!("{}/", self.builder.directory.join(CRATE).display());
         let printed = String::from_utf8_lossy(&outcome.stdout);
         let complaints = String::from_utf8_lossy(&outcome.stderr);
-        let hunks = parse_hunks(&printed, &prefix);
-        let errors = parse_errors(&complaints, &prefix);
+        let hunks = parse_hunks(&printed, &copy_folder);
+        let errors = parse_errors(&complaints, &copy_folder);
 
         // A failure that is explained by neither differences nor errors is rustfmt's own.
         let is_explained = match outcome.termination {
@@ -128,14 +127,18 @@ impl<'a> Linter<'a> {
         });
         let bytes = changes.first()?.bytes(file).start..changes.last()?.bytes(file).end;
 
-        // Show the changes as a diff. `restore` undoes the grader's edit that disabled
-        // `rustfmt::skip`.
+        // Show the changes as a diff.
         let mut lines = Vec::new();
         for change in changes {
             if !lines.is_empty() {
                 lines.push(" ...".to_owned());
             }
-            lines.extend(change.lines.iter().map(|line| restore(line)));
+            lines.extend(
+                change
+                    .lines
+                    .iter()
+                    .map(|line| restore_skip_attributes(line)),
+            );
         }
 
         let message = msg!("lint-unformatted");
@@ -165,9 +168,10 @@ impl<'a> Linter<'a> {
                 .filter(|line| line.contains(char::is_alphanumeric))
                 .collect();
 
-            // `restore` undoes the grader's edit that disabled `rustfmt::skip`.
             if !code.is_empty() {
-                return code.iter().all(|line| starter.has_line(&restore(line)));
+                return code
+                    .iter()
+                    .all(|line| starter.has_line(&restore_skip_attributes(line)));
             }
         }
 
@@ -304,7 +308,7 @@ fn parse_errors<'a>(printed: &'a str, prefix: &str) -> Vec<FormatError<'a>> {
 
 /// Returns `line` as the student wrote it, by undoing the grader's edit that disables
 /// `rustfmt::skip`.
-fn restore(line: &str) -> String {
+fn restore_skip_attributes(line: &str) -> String {
     line.replace(DISABLED_RUSTFMT, "rustfmt")
 }
 

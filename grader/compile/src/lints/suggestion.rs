@@ -28,7 +28,7 @@ pub(super) fn of_edits(file: &Text<'_>, mut edits: Vec<(Range<usize>, &str)>) ->
     let mut copied = old_lines.start;
     for (bytes, replacement) in edits {
         // Skip an edit that overlaps an earlier edit, since the two are alternatives. The range is
-        // then reversed, so `get` returns `None`.
+        // then reversed.
         if let Some(unchanged) = file.contents.get(copied..bytes.start) {
             new += unchanged;
             new += replacement;

@@ -5,7 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
-use super::bans::Unusable;
+use super::bans::BanProblem;
 use super::builds::Place;
 use super::copy::Attributes;
 use super::names::Names;
@@ -272,10 +272,10 @@ impl Linter<'_> {
     }
 
     /// Returns the problem that a `path` in `clippy.toml` cannot be forbidden for this `reason`.
-    fn describe_listed(&self, path: &str, reason: Unusable) -> Diagnostic {
+    fn describe_listed(&self, path: &str, reason: BanProblem) -> Diagnostic {
         let id = self.builder.exercise;
         let (message, mut remedy) = reason.describe(path, id.as_str());
-        if reason == Unusable::Unknown {
+        if reason == BanProblem::Unknown {
             remedy += "; if only other exercises have the item, set `allow-invalid = true` for it";
         }
 
@@ -293,7 +293,7 @@ impl Linter<'_> {
         &self,
         paths: Vec<String>,
         list: Option<&str>,
-    ) -> Result<BTreeMap<String, Unusable>, BuildError> {
+    ) -> Result<BTreeMap<String, BanProblem>, BuildError> {
         // Clippy needs a separate run for each first segment of the paths, such as `std`.
         let mut paths_by_root: BTreeMap<String, Vec<String>> = BTreeMap::new();
         for path in BTreeSet::from_iter(paths) {
@@ -318,7 +318,7 @@ impl Linter<'_> {
         root: &str,
         mut paths: Vec<String>,
         list: Option<&str>,
-    ) -> Result<Vec<(String, Unusable)>, BuildError> {
+    ) -> Result<Vec<(String, BanProblem)>, BuildError> {
         // Add a path that is known not to exist, to see whether clippy reports unknown paths at
         // all.
         let absent = format!("{root}::{ABSENT_ITEM}");
@@ -338,10 +338,9 @@ impl Linter<'_> {
             path_by_line.push(None);
         }
 
-        // `resolve_paths` runs clippy with these settings. A warning about a path points to the
-        // path's line in `clippy.toml`.
+        // A warning about a path points to the path's line in `clippy.toml`.
         let mut warning_by_line = BTreeMap::new();
-        for message in self.resolve_paths(root, settings)? {
+        for message in self.run_clippy_on_paths(root, settings)? {
             if let Some(span) = message.spans.first()
                 && span.file.ends_with(Tool::Clippy.settings_file())
             {
@@ -351,7 +350,7 @@ impl Linter<'_> {
         let classify = |path: &String| {
             let mut warnings = warning_by_line.clone();
             warnings.retain(|line, _| path_by_line.get(*line) == Some(&Some(path)));
-            Unusable::of(path, list, &Vec::from_iter(warnings.into_values()))
+            BanProblem::from_warnings(path, list, &Vec::from_iter(warnings.into_values()))
         };
 
         // If clippy misses even the absent item, it has resolved nothing below `root`, so all paths
@@ -360,7 +359,7 @@ impl Linter<'_> {
         let mut unusable = Vec::new();
         for path in paths.iter().filter(|path| **path != absent) {
             if !has_resolved_root {
-                unusable.push((path.clone(), Unusable::Unknown));
+                unusable.push((path.clone(), BanProblem::Unknown));
             } else if let Some(reason) = classify(path) {
                 unusable.push((path.clone(), reason));
             }
@@ -371,7 +370,11 @@ impl Linter<'_> {
     /// Runs clippy, and returns its messages, which show whether the forbidden paths exist.
     /// `settings` is the text of a clippy.toml that disallows these paths. `root` is their first
     /// segment, such as `std`.
-    fn resolve_paths(&self, root: &str, settings: String) -> Result<Vec<Message>, BuildError> {
+    fn run_clippy_on_paths(
+        &self,
+        root: &str,
+        settings: String,
+    ) -> Result<Vec<Message>, BuildError> {
         let flags = DISALLOWING_LINTS.map(|name| format!("--warn=clippy::{name}"));
         let options = ClippyOptions {
             settings,

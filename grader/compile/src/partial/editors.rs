@@ -26,7 +26,7 @@ pub struct Editable<'a> {
     pub(crate) entry: Option<&'a str>,
     /// The Rust path of the function that disabled code calls. The function takes a message and
     /// does not return.
-    pub(crate) stub: &'a str,
+    pub(crate) stub_function: &'a str,
     /// Whether the files hold tests or a driver.
     pub(crate) role: Role,
 }
@@ -76,8 +76,7 @@ impl<'a> Editors<'a> {
             .map(|editor| editor.text.clone())
             .collect();
 
-        // A file is `Stuck` if no smaller edit resolves its errors. Such a file is disabled as a
-        // whole, even without `everything`.
+        // If no smaller edit resolves the errors of a file, the file is disabled as a whole.
         for editor in &mut self.editors {
             if everything {
                 editor.take_out_everything(messages);
@@ -137,8 +136,7 @@ impl<'a> Editors<'a> {
             }
         }
 
-        // Opening the files has collected their macros in `self.macros`. Give each editor all of
-        // them, because a file may call a macro that another one defines.
+        // Give each editor all macros, because a file may call a macro that another file defines.
         for editor in &mut self.editors {
             editor.macros.clone_from(&self.macros);
         }

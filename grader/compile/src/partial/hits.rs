@@ -51,8 +51,7 @@ impl Editor {
                 secondary.clone()
             };
 
-            // No primary span is in this file. If a primary span is below `place.folder`, the
-            // folder of all the checks, the error is in another file of the checks, and is handled
+            // No primary span is in this file. An error in another file of the checks is handled
             // there.
             let is_in_other_file = fallback
                 .iter()

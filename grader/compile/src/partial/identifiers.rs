@@ -87,8 +87,6 @@ impl Identifiers {
 fn collect(stream: TokenStream, context: Context, identifiers: &mut Vec<Identifier>) {
     let tokens = Vec::from_iter(stream);
 
-    // `words` has the text of each token, and `word_near` returns the word at a distance from a
-    // token.
     let words = words(&tokens);
     let is_pattern = mark_patterns(&words, context);
 

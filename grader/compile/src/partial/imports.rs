@@ -122,7 +122,7 @@ impl Node {
             end = &segment.tree;
         }
 
-        // `name` is the name that is imported. It stays empty for braces, a glob and `as _`.
+        // Braces, a glob and `as _` import no name.
         let mut name = String::new();
         let mut children = Vec::new();
         match end {

@@ -200,8 +200,8 @@ impl Disabled {
         let segments: Vec<&str> = test.split("::").collect();
         let name_position = segments.iter().position(|segment| *segment == self.name);
 
-        // If the disabled code is one input of a parameterized test, `self.case` is the input's
-        // number. That number must appear after the function's name, like the 2 in `case_2_empty`.
+        // If the disabled code is one input of a parameterized test, the input's number must appear
+        // after the function's name, like the 2 in `case_2_empty`.
         let after_name = match name_position {
             Some(position) => &segments[position + 1..],
             None => &segments[..],

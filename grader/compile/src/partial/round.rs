@@ -180,7 +180,7 @@ impl<'a> Round<'a> {
 
     /// Returns whether this round removes the item, method or field `index`, alone or with the item
     /// around it.
-    fn is_gone(&self, index: usize) -> bool {
+    fn is_it_or_parent_removed(&self, index: usize) -> bool {
         let parent = self.outline.parts[index].parent;
         self.is_removed(index) || parent.is_some_and(|parent| self.is_removed(parent))
     }

@@ -50,7 +50,7 @@ fn editor_of(file: &str, text: &str, role: Role) -> Editor {
         folder: "runner",
         files: &[],
         entry: None,
-        stub: "runner::unavailable",
+        stub_function: "runner::unavailable",
         role,
     };
     Editor::new(&sources, file, text, Module::new())

@@ -80,8 +80,6 @@ impl Builder<'_> {
         let root = self.directory.join("crate");
         write_sources(&root, admitted.sources(), admitted)?;
 
-        // A unit is one crate to compile: the library or a program. `crates` collects their output,
-        // so that the programs can import the library.
         let units = self.units(admitted, &root, emit);
 
         let mut crates = Crates::in_directory(self.directory);
@@ -190,7 +188,7 @@ impl Builder<'_> {
 
         // The submission has no root file at all. Compile the path that the exercise expects, so
         // that the compiler reports that file as missing.
-        if targets.entry.is_none() {
+        if targets.graded_root.is_none() {
             units = vec![unit(None, admitted.exercise().entry.as_str())];
         }
         units
@@ -314,7 +312,7 @@ impl Builder<'_> {
     ) -> Result<bool, BuildError> {
         let manifest = admitted.manifest();
 
-        // `line` returns 0 for a key that the manifest lacks.
+        // A key that the manifest lacks has the line number 0.
         let is_unset = manifest.has_package() && manifest.line(&["package", "edition"]) == 0;
         if !is_unset {
             return Ok(false);
@@ -400,7 +398,6 @@ impl Builder<'_> {
             ..*self
         };
 
-        // `shims::apply` calls this with each set of edited files, and gets `Some` if they compile.
         let compile = |files| {
             let sources = Sources {
                 files,
@@ -492,10 +489,10 @@ impl Builder<'_> {
             }
         }
 
-        // A program may have an edition of its own, so `self.edition` gets the program's root file.
-        // For the library, it gets `None`.
+        // A program may have an edition of its own.
         let manifest = admitted.manifest();
-        let own_edition = self.edition(manifest, unit.program.and(Some(unit.entry)));
+        let program_root = unit.program.and(Some(unit.entry));
+        let own_edition = self.edition(manifest, program_root);
         let edition = unit.edition.unwrap_or(&own_edition);
         job.args.push(format!("--edition={edition}").into());
 

@@ -72,8 +72,7 @@ impl Builder<'_> {
         let mut checked = Checked::default();
 
         for mut unit in self.units(admitted, &root, Emit::Metadata) {
-            // A unit is one crate. `units` asks for machine code if the student has added a
-            // library, but lints only need metadata.
+            // Lints only need metadata, even if the student has added a library.
             unit.emit = Emit::Metadata;
             let job = self.unit_job(admitted, unit, &crates);
             checked.add(self.check_crate(job, &self.output(unit), options)?);
@@ -109,7 +108,7 @@ impl Builder<'_> {
 
         // The program may consist of the course's files too.
         let mut of_course = BTreeSet::new();
-        for (path, bytes) in self.suite.files_for(false) {
+        for (path, bytes) in self.suite.public_files() {
             let is_submitted = admitted.sources().assets.contains_key(path);
             let is_work = self.suite.work_files.contains(path);
             if !is_work && !is_submitted && path.starts_with("tests/") {
@@ -305,9 +304,8 @@ impl Builder<'_> {
             "--color=never".into(),
             format!("--edition={edition}").into(),
             flag("--config-path=", &settings_file),
-            // `skip_children` ignores `mod` items, since a module may be missing from the upload.
-            // `Auto` accepts any style of line endings, since the grader has already converted them
-            // to `\n`.
+            // Ignore `mod` items, since a module may be missing from the upload. Accept any style
+            // of line endings, since the grader has already converted them to `\n`.
             "--config=skip_children=true,newline_style=Auto".into(),
         ];
         job.args

@@ -42,8 +42,8 @@ impl Builder<'_> {
             let errors = messages.iter().filter(|message| message.is_error());
             let error_codes: BTreeSet<&str> = errors.map(|error| error.code.as_str()).collect();
 
-            // `EAGER_CODEGEN` makes rustc generate unused code too, which cargo would skip. If the
-            // errors may come from generating code, try again without that flag.
+            // Cargo would not generate unused code. If the errors may come from generating code,
+            // try again without the flag that asks for unused code.
             let failed_in_codegen = !outcome.termination.success()
                 && error_codes.iter().all(|code| CODEGEN_ERRORS.contains(code));
             let eager_flag_position = job

@@ -112,8 +112,8 @@ impl Builder<'_> {
         let allowed = &self.kit.allowed;
         let mut libraries = Vec::new();
 
-        // An allowed crate is available even if the manifest does not list it. The exceptions are
-        // those in `must_declare`: adding them to the manifest is part of the exercise.
+        // An allowed crate is available even if the manifest does not list it, unless adding the
+        // crate to the manifest is part of the exercise.
         for library in allowed {
             if !self.suite.must_declare.contains(&library.name) {
                 libraries.push(library.clone());

@@ -54,9 +54,7 @@ impl Builder<'_> {
         // The code of a program, and its tests, may have moved to a library that the student added.
         let added_library = library.filter(|_| self.suite.library().is_none());
 
-        // `own_root` is the submission's root file for the target. `subject` bundles the inputs for
-        // compiling the crate with a given root file.
-        let own_root = match target.kind {
+        let submitted_root = match target.kind {
             TargetKind::Lib => library,
             // Lints have not seen such a program, even if it compiles as a test.
             _ if crates.unavailable.contains_key(&target.name) => None,
@@ -82,19 +80,19 @@ impl Builder<'_> {
 
         // First put the tests into the modules that have them in the reference.
         let unchanged = Placement::unchanged(&listed.unit_tests, &listed.tests);
-        if let Some(entry) = own_root {
+        if let Some(entry) = submitted_root {
             search.try_placement(subject(entry), &unchanged)?;
         }
 
         // If tests are lost, put the tests into the modules where the student keeps their own copy
-        // of them. `follow` returns that placement.
+        // of them.
         let cfg = self.unit_cfg(admitted);
-        for entry in own_root.into_iter().chain(added_library) {
+        for entry in submitted_root.into_iter().chain(added_library) {
             if search.is_complete() {
                 break;
             }
             let modules = modules::read(&admitted.sources().files, entry, &cfg);
-            if let Some(moved) = unchanged.follow(&modules) {
+            if let Some(moved) = unchanged.follow_submitted_tests(&modules) {
                 search.try_placement(subject(entry), &moved)?;
             }
         }
@@ -133,8 +131,6 @@ impl MergeSearch<'_> {
         let name = format!("{prefix}unit-{:?}-{}", target.kind, target.name);
         let library_name = builder.own_library_name(admitted.manifest());
 
-        // A `Merge` describes how to insert the tests into the submission's files, and `apply`
-        // returns the edited sources.
         let original = Merge {
             tests: &placement.tests,
             files: &admitted.sources().files,
@@ -166,11 +162,9 @@ impl MergeSearch<'_> {
 
             let output = builder.out().join(format!("{name}-{}", self.tried.len()));
 
-            // `restore_paths` makes the program list its tests by their paths in the reference.
-            // `explain` clarifies the error if a `#![cfg]` has removed the whole crate.
             let built = match builder.compile_merged(subject, &merge, &candidate.1, &output) {
-                Ok(program) => Ok(restore_paths(program, &placement, merge.alias)),
-                Err(error) => Err(self.explain(error, &merge)),
+                Ok(program) => Ok(with_reference_paths(program, &placement, merge.alias)),
+                Err(error) => Err(self.explain_disabled_crate(error, &merge)),
             };
             self.record(built)?;
             self.tried.push(candidate);
@@ -181,7 +175,7 @@ impl MergeSearch<'_> {
     /// Replaces a compile `error` by its real cause if a `#![cfg]` removes the whole crate. The
     /// only message is then the linker's, about a missing `main`. Any other error is returned
     /// unchanged.
-    fn explain(&self, error: BuildError, merge: &Merge<'_>) -> BuildError {
+    fn explain_disabled_crate(&self, error: BuildError, merge: &Merge<'_>) -> BuildError {
         let entry = merge.entry;
         let is_compile_error = matches!(error, BuildError::Checks { .. });
         if !is_compile_error || !modules::is_configured_out(&merge.files[entry], merge.cfg) {
@@ -230,30 +224,30 @@ fn count_losses(program: &TestProgram) -> usize {
 ///
 /// `alias` is the name of the sentinel tests, which the grader inserts with the course's tests to
 /// learn whether a module was compiled.
-fn restore_paths(mut program: TestProgram, placement: &Placement, alias: &str) -> TestProgram {
-    // `test` is the path of a test in the reference, and `path` is its path in this program.
+fn with_reference_paths(
+    mut program: TestProgram,
+    placement: &Placement,
+    alias: &str,
+) -> TestProgram {
     let mut present = BTreeSet::new();
-    for (test, path) in &placement.paths {
+    for (reference_path, path) in &placement.paths {
         if let Some(module) = units::missing_module(&placement.tests, path, &program.listed, alias)
         {
             let reason = format!(
                 "the test belongs in the module `{module}`, which is missing or made by a macro"
             );
-            program.absent.insert(test.clone(), reason);
+            program.absent.insert(reference_path.clone(), reason);
         } else if program.listed.contains(path) {
-            present.insert(test.clone());
+            present.insert(reference_path.clone());
         }
 
-        if path != test {
-            program.moved.insert(test.clone(), path.clone());
+        if path != reference_path {
+            program.moved.insert(reference_path.clone(), path.clone());
         }
     }
 
-    // Rename the course's tests in `listed`: remove each under its path in this program, then add
-    // `present`, which has the paths in the reference. `retain` removes the tests that kept their
-    // path, and the sentinel tests. The loop removes the tests that moved.
-    //
-    // Any other test stays in the list, where it reveals that `tests.lock` is out of date.
+    // List the course's tests under their paths in the reference, and drop the sentinel tests. Any
+    // other test stays in the list, where it reveals that `tests.lock` is out of date.
     program.listed.retain(|path| {
         let is_course_test = placement.paths.contains_key(path);
         !is_course_test && !path.contains(alias)

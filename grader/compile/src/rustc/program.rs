@@ -68,14 +68,13 @@ impl Builder<'_> {
             .extend([flag("-o", &output), folder.join("main.rs").into()]);
         job.reads.push(folder);
 
-        // Compile, and disable the parts of the checks that have errors. A disabled function calls
-        // the `stub` in place of its body. `lost` lists the disabled parts.
+        // Compile, and disable the parts of the checks that have errors.
         let sources = Editable {
             root: self.directory,
             folder: scaffold.name,
             files: &scaffold.checks,
             entry: None,
-            stub: "runner::unavailable",
+            stub_function: "runner::unavailable",
             role: Role::Driver,
         };
         let lost = self.compile_editing(&sources, || self.run(&job, &output))?;

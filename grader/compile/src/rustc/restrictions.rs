@@ -42,7 +42,7 @@ pub(super) fn write_sources(
         // The checks expect the items of `exercise.entry` at the crate root. A student's own root
         // may declare that file as a module.
         let is_own_root =
-            admitted.targets().entry.as_ref() == Some(path) && *path != exercise.entry;
+            admitted.targets().graded_root.as_ref() == Some(path) && *path != exercise.entry;
         let module = exercise.entry_module();
         if is_own_root && rewrite::declares_module(&text, module) {
             text += &format!("\n#[allow(warnings)] pub use self::{module}::*;\n");

@@ -98,7 +98,6 @@ impl Builder<'_> {
         // Tests import the grader's harness crate under this name, which no submission can shadow.
         let alias = harness::alias(admitted.sources());
 
-        // `root` is a folder with the submission's files and the course's tests and data.
         let root = self.write_test_root(admitted, is_secret)?;
 
         // A target is built twice if only some of its tests are secret.
@@ -115,15 +114,14 @@ impl Builder<'_> {
         self.link_crates(&mut job, crates, &[&self.kit.allowed, &self.kit.dev]);
 
         // Partial compilation disables the code that does not compile, and may edit any Rust file
-        // in `folder` to do so. For `tests/list.rs`, `folder` is `tests` and `entry` is `list.rs`.
-        // The body of a disabled function is replaced with a call of `stub`.
+        // in `folder` to do so.
         let folder = target.path.split('/').next().unwrap_or_default();
         let sources = Editable {
             root: &root,
             folder,
             files: &self.test_sources(target, folder, is_secret, &alias),
             entry: target.path.split_once('/').map(|(_, entry)| entry),
-            stub: &format!("::{alias}::unavailable"),
+            stub_function: &format!("::{alias}::unavailable"),
             role: self.test_role(),
         };
         let disabled_parts = self.compile_editing(&sources, || self.run(&job, &output));
@@ -377,8 +375,8 @@ pub fn test_files<'a>(
         }
     }
 
-    // `own_files` are the files outside `src/` that the student must write, and the files that the
-    // solution opens of its own accord.
+    // Add the files outside `src/` that the student must write, and the files that the solution
+    // opens of its own accord.
     let settings = &admitted.exercise().tests;
     for path in &settings.own_files {
         let is_given = settings.data.contains(path) && files.contains_key(path.as_str());

@@ -124,15 +124,14 @@ impl Builder<'_> {
             Ok(outcome)
         };
 
-        // Only the course's files are edited. A disabled function calls the `stub` in place of its
-        // body.
+        // Only the course's files are edited.
         let (folder, files) = editable_files(merged);
         let editable = Editable {
             root,
             folder,
             files: &files,
             entry: None,
-            stub: &format!("::{alias}::unavailable"),
+            stub_function: &format!("::{alias}::unavailable"),
             role: self.test_role(),
         };
         let disabled_parts = self.compile_editing(&editable, compile);

@@ -92,7 +92,7 @@ impl Builder<'_> {
             folder,
             files: &files,
             entry: Some(&below_folder(&merged.entry)),
-            stub: &format!("::{alias}::unavailable"),
+            stub_function: &format!("::{alias}::unavailable"),
             role: self.test_role(),
         };
         let disabled_parts = self.compile_editing(&editable, compile);
@@ -103,7 +103,7 @@ impl Builder<'_> {
                 || admitted.sources().assets.contains_key(&path);
             let is_replaced = self.suite.files.contains_key(&path) && is_test_data(admitted, &path);
             if is_submitted && (!is_replaced || self.suite.work_files.contains(&path)) {
-                own_files.insert(path.clone(), units::clean(&path, &alias));
+                own_files.insert(path.clone(), units::hide_grader_edits(&path, &alias));
             }
         }
         let source = (root.as_path(), merged.entry.as_str());
@@ -122,7 +122,7 @@ impl Builder<'_> {
             }
             Err(BuildError::Refused(mut findings)) => {
                 for finding in &mut findings {
-                    finding.file = units::clean(&finding.file, &alias);
+                    finding.file = units::hide_grader_edits(&finding.file, &alias);
                 }
                 Err(BuildError::Refused(findings))
             }

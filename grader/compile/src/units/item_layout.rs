@@ -26,13 +26,13 @@ pub(super) struct Layout {
 /// submission's `module` will include. Blank lines are added so that line numbers in panics and
 /// errors are right.
 ///
-/// `text` is the source of the submission's file. `taken` has the names that the submission's
+/// `text` is the source of the submission's file. `taken_names` has the names that the submission's
 /// module already uses. An import of such a name becomes `use .. as _`, to avoid a clash.
 pub(super) fn lay_out(
     items: &[&TestItem],
     module: &Module,
     text: &str,
-    taken: &BTreeSet<String>,
+    taken_names: &BTreeSet<String>,
 ) -> Layout {
     // If the student's file has all these items unchanged and in order, each item keeps the line
     // number that it has there. Otherwise this is `None`, and each item keeps its line number in
@@ -49,7 +49,7 @@ pub(super) fn lay_out(
         let padding = wanted_line.saturating_sub(current_line);
 
         code += &"\n".repeat(padding);
-        code += &anonymize_names(&item.text, taken);
+        code += &anonymize_names(&item.text, taken_names);
         current_line += padding + item.text.matches('\n').count();
     }
 
@@ -79,14 +79,14 @@ fn lines_in_submission(items: &[&TestItem], module: &Module, text: &str) -> Opti
     lines.is_sorted().then_some(lines)
 }
 
-/// Returns the item `text`. A `use` item imports each name that is in `taken` as `_` instead.
-pub(super) fn anonymize_names(text: &str, taken: &BTreeSet<String>) -> String {
+/// Returns the item `text`. A `use` item imports each name that is in `taken_names` as `_` instead.
+pub(super) fn anonymize_names(text: &str, taken_names: &BTreeSet<String>) -> String {
     let mut patches = Vec::new();
     for item in items::read(text, Cfg::host()) {
         for import in item.imports {
             let last = import.last_token;
             match (
-                import.name != "*" && taken.contains(&import.name),
+                import.name != "*" && taken_names.contains(&import.name),
                 import.is_renamed,
             ) {
                 (true, true) => patches.push((last, "_".to_owned())),

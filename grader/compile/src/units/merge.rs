@@ -79,7 +79,7 @@ struct Destination<'a> {
     module: &'a Module,
     course_items: Vec<&'a TestItem>,
     /// The names that the module already binds, which the course's items must not import again.
-    taken: BTreeSet<String>,
+    taken_names: BTreeSet<String>,
 }
 
 /// The code that is added to one of the submission's modules to include the course's unit tests.
@@ -209,14 +209,14 @@ impl Merge<'_> {
         let mut kept = Vec::from_iter(&module.items);
         kept.retain(|item| !starts.contains(&item.bytes.start));
 
-        // `taken` has the names that the student's remaining items define or import. The course's
-        // items must not import these names again. The macros that the tests call are exempt: their
-        // import is needed even if an item has the same name.
-        let taken = &bound_names(&kept) - &macro_plan.called;
+        // The course's items must not import a name that the student's remaining items define or
+        // import. The macros that the tests call are exempt: their import is needed even if an item
+        // has the same name.
+        let taken_names = &bound_names(&kept) - &macro_plan.called;
         let destination = Destination {
             module,
             course_items,
-            taken,
+            taken_names,
         };
 
         // Generate the text to insert at the start and at the end of the module. Each text includes
@@ -286,7 +286,7 @@ impl Merge<'_> {
         let Destination {
             module,
             course_items,
-            taken,
+            taken_names,
         } = destination;
         let mut items = course_items.clone();
         items.retain(|item| item.position == position);
@@ -294,9 +294,8 @@ impl Merge<'_> {
             return String::new();
         };
 
-        // Join the items into one text, with each item on its original line. `taken` has the names
-        // that the module already uses, which the items must not import again.
-        let layout = lay_out(&items, module, &self.files[&module.file], taken);
+        // Join the items into one text, with each item on its original line.
+        let layout = lay_out(&items, module, &self.files[&module.file], taken_names);
         let code = self.qualify_macros_and_paths(&layout.code, macro_plan);
 
         // At the end of a module, the submission's macros are in scope. Define once more the
@@ -307,14 +306,14 @@ impl Merge<'_> {
         };
 
         // The new file is named after the reference's file that the items came from. If the
-        // submission has the same code on the same lines (`matches_submission`), messages show the
-        // file under that original name. Otherwise they show it as `NAME.course.rs`.
+        // submission has the same code on the same lines, messages show the file under that
+        // original name. Otherwise they show it as `NAME.course.rs`.
         let unique_number = course_files.len() + 1;
         let file = self.course_file(&first.file, unique_number, layout.matches_submission);
         let path = self.root.join(&file);
         course_files.insert(file, format!("{restored_macros}{code}\n"));
 
-        // `self.alias` is the name of a crate through which the real `std` is reached.
+        // The real `std` is reached through the harness.
         format!("::{}::std::include!({path:?}); ", self.alias)
     }
 
@@ -443,7 +442,7 @@ pub fn missing_module<'u>(
 /// Removes from a compiler or panic `message` the traces of inserting the course's unit tests.
 /// `alias` is the name under which the harness is imported. With the alias `h`, the message
 /// `::h::std::vec![] at src/lib.h_12.rs:3` becomes `vec![] at src/lib.rs:3`.
-pub fn clean(message: &str, alias: &str) -> String {
+pub fn hide_grader_edits(message: &str, alias: &str) -> String {
     let without_macro_traces = message
         .replace(&format!("::{alias}::std::"), "")
         .replace(&format!("_{alias}"), "");

@@ -3,7 +3,7 @@
 //! They normally keep their paths. There are two exceptions, both for work that passes under cargo:
 //!
 //! - A student who moves code to another module often moves its tests along. The course's tests can
-//!   [follow](Placement::follow) the student's copy.
+//!   [follow](Placement::follow_submitted_tests) the student's copy.
 //! - The student's library may have an ordinary module with the name of a test module. The course's
 //!   module is then [renamed](Placement::avoid_clashes), so that both exist.
 
@@ -43,7 +43,7 @@ impl Placement {
     /// one module of the reference move together.
     ///
     /// Returns `None` if the submission's `modules` have no copy of any test.
-    pub(crate) fn follow(&self, modules: &[Module]) -> Option<Self> {
+    pub(crate) fn follow_submitted_tests(&self, modules: &[Module]) -> Option<Self> {
         let submitted = test_functions(modules);
 
         // Group the tests by their module in the reference. Each test has its whole path and its
@@ -105,28 +105,27 @@ impl Placement {
         let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
         for function in submitted {
             for tail in tails {
-                // `owner` is the module that holds the copy: the path before the tail. It is empty
-                // for the crate's root.
-                let owner = match function.strip_suffix(tail) {
+                let enclosing_module = match function.strip_suffix(tail) {
                     Some("") => Some(""),
                     Some(start) => start.strip_suffix("::"),
                     None => None,
                 };
 
-                // Two modules of the reference may both have a test such as `tests::empty`. The
-                // keys of `self.paths` are the paths of all tests in the reference. A function at
-                // such a path in another module is that module's own test, and does not count here.
-                if let Some(owner) = owner
-                    && (owner == module || !self.paths.contains_key(function))
+                // Two modules of the reference may both have a test such as `tests::empty`. A
+                // function at the path of another module's test is that module's own test, and does
+                // not count here.
+                if let Some(enclosing_module) = enclosing_module
+                    && (enclosing_module == module || !self.paths.contains_key(function))
                 {
-                    *counts.entry(owner).or_default() += 1;
+                    *counts.entry(enclosing_module).or_default() += 1;
                 }
             }
         }
 
         let ranked = counts.into_iter();
-        let (owner, _) = ranked.max_by_key(|(owner, count)| (*count, *owner == module))?;
-        Some(owner)
+        let (enclosing_module, _) =
+            ranked.max_by_key(|(enclosing_module, count)| (*count, *enclosing_module == module))?;
+        Some(enclosing_module)
     }
 
     /// Returns a placement in which no test module of the course has the path of one of the
@@ -160,10 +159,9 @@ impl Placement {
     fn rename_modules(&mut self, name: &str, alias: &str) {
         let new_name = format!("{name}_{alias}");
 
-        // Rename the module in the path of each test. `item_of` finds the course's item that
-        // contains the test. The first `depth` segments are the submission's modules around that
-        // item, and the last segment is the test function. Only the segments in between are the
-        // course's modules.
+        // Rename the module in the path of each test. The first `depth` segments are the
+        // submission's modules around that item, and the last segment is the test function. Only
+        // the segments in between are the course's modules.
         for path in self.paths.values_mut() {
             let Some(item) = item_of(&self.tests, path) else {
                 continue;

@@ -142,7 +142,7 @@ fn unchanged_tests_keep_the_lines_of_the_submission() {
             .contains_key("src/lib.h_1.course.rs")
     );
     assert_eq!(
-        clean("::h::std::vec![] at src/lib.h_12.rs:3", "h"),
+        hide_grader_edits("::h::std::vec![] at src/lib.h_12.rs:3", "h"),
         "vec![] at src/lib.rs:3"
     );
 }
@@ -206,7 +206,7 @@ fn tests_follow_the_submitted_copy_but_not_a_namesake_of_the_course() {
     let listed = ["tests::works", "a::tests::works"];
     let follow = |submitted: &str| {
         let (placement, modules) = placed(&reference, &listed, submitted);
-        Some(placement.follow(&modules)?.paths["tests::works"].clone())
+        Some(placement.follow_submitted_tests(&modules)?.paths["tests::works"].clone())
     };
 
     let moved = follow(&format!("mod a {{ {module} }} mod b {{ {module} }}"));

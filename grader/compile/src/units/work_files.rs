@@ -103,7 +103,7 @@ impl WorkMerge<'_> {
             }
 
             let mut inclusion = String::new();
-            let mut taken = BTreeSet::new();
+            let mut taken_names = BTreeSet::new();
             if let Some(own) = own_modules.iter().find(|own| own.path == module.path)
                 && self.submitted.contains_key(&own.file)
             {
@@ -119,10 +119,10 @@ impl WorkMerge<'_> {
                 let mut kept = Vec::from_iter(&own.items);
                 let removed_starts = starts_of(removed);
                 kept.retain(|item| !removed_starts.contains(&item.bytes.start));
-                taken = bound_names(&kept);
+                taken_names = bound_names(&kept);
             }
 
-            let items = self.rewrite(module, &course_modules, &inclusion, &taken);
+            let items = self.rewrite(module, &course_modules, &inclusion, &taken_names);
             rewritten.entry(&module.file).or_default().extend(items);
         }
 
@@ -300,7 +300,7 @@ impl WorkMerge<'_> {
     }
 
     /// Returns the items of the course's `module`, with the `inclusion` of the student's code in
-    /// place of the placeholder. The course does not import again a name that is in `taken`.
+    /// place of the placeholder. The course does not import again a name that is in `taken_names`.
     ///
     /// An inline submodule that has a placeholder is left out, since it is rewritten by itself.
     fn rewrite<'m>(
@@ -308,7 +308,7 @@ impl WorkMerge<'_> {
         module: &'m Module,
         modules: &[Module],
         inclusion: &str,
-        taken: &BTreeSet<String>,
+        taken_names: &BTreeSet<String>,
     ) -> Vec<Rewritten<'m>> {
         let mut rewritten = Vec::new();
         for item in &module.items {
@@ -325,7 +325,7 @@ impl WorkMerge<'_> {
             let text = if is_placeholder(item) {
                 inclusion.to_owned()
             } else if item.keyword == "use" {
-                anonymize_names(original, taken)
+                anonymize_names(original, taken_names)
             } else {
                 original.to_owned()
             };

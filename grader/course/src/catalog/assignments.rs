@@ -99,10 +99,9 @@ impl Package {
             return Ok(());
         }
 
-        // `is_published` means that the exercise was read from a handout. If all tests of an
-        // assignment are secret, a handout has none of the assignment's checks. The handout can
-        // then only tell students whether their code compiles.
-        let is_all_secret = self.is_published && dropped.len() == self.checks.len();
+        // If all tests of an assignment are secret, a handout has none of the assignment's checks.
+        // The handout can then only tell students whether their code compiles.
+        let is_all_secret = self.is_from_handout && dropped.len() == self.checks.len();
 
         self.suite.cut_tests(&dropped);
         // Forget each part that has lost a check, so that it cannot be selected later.

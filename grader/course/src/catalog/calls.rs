@@ -89,7 +89,7 @@ fn add_to_hidden_check(
 ) {
     check.calls = reduced::list_calls(code, &code.operations, resolve);
     for budget in budgets {
-        let reduced_checks = reduced::derive(code, budget, resolve);
+        let reduced_checks = reduced::list_for_budget(code, budget, resolve);
         check.reduced_checks.extend(reduced_checks);
     }
 }

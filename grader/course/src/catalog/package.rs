@@ -64,7 +64,7 @@ pub struct Package {
     /// The checks that the rubric's text covers, but that were removed from `checks`.
     pub(super) dropped_checks: Vec<CheckInfo>,
     /// Whether the package was read from a handout.
-    pub(super) is_published: bool,
+    pub(super) is_from_handout: bool,
 }
 
 impl Package {
@@ -118,8 +118,8 @@ impl Package {
         exercise.tests.has_cases = suite.has_cases;
         exercise.tests.work_files = suite.work_files.iter().cloned().collect();
 
-        // `undecided` has the reference's files for which it is not yet known whether the tests use
-        // them. Until that is known, the tests may read all these files.
+        // Until it is known which of the reference's files the tests use, the tests may read them
+        // all.
         exercise.tests.data.extend(suite.undecided.iter().cloned());
 
         Ok(Self {
@@ -131,7 +131,7 @@ impl Package {
             workload: None,
             parts: Parts::new(),
             dropped_checks: Vec::new(),
-            is_published: false,
+            is_from_handout: false,
             exercise,
             suite,
         })
@@ -175,7 +175,6 @@ impl Package {
 
         // A handout lacks the sources of hidden checks. Its index stores what is otherwise computed
         // from those sources: the list of checks, the key of cached results, and the parts.
-        // `published` is the exercise's record in that index, or `None` outside a handout.
         let published = course
             .handout()
             .and_then(|handout| handout.index.exercises.get(id));
@@ -210,7 +209,7 @@ impl Package {
             rubric_digest,
             parts: Parts::new(),
             dropped_checks: Vec::new(),
-            is_published: published.is_some(),
+            is_from_handout: published.is_some(),
         };
         // The parts come last, because they are selected from the package's checks.
         package.parts = match published {
@@ -253,7 +252,7 @@ impl Package {
             rubric_digest,
             parts: Parts::new(),
             dropped_checks: dropped_checks.to_vec(),
-            is_published: false,
+            is_from_handout: false,
         })
     }
 

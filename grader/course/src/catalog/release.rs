@@ -60,15 +60,13 @@ impl Catalog {
                 continue;
             }
 
-            // `withheld` has the checks that belong to an unreleased assignment and to no released
-            // assignment.
-            let withheld = &package.checks_of(&unreleased) - &package.checks_of(&released);
+            let unreleased_checks = &package.checks_of(&unreleased) - &package.checks_of(&released);
             for (name, part) in &package.parts {
-                if !part.checks.is_disjoint(&withheld) {
+                if !part.checks.is_disjoint(&unreleased_checks) {
                     left_out.insert(name.clone());
                 }
             }
-            package.retain_checks(|id| !withheld.contains(id))?;
+            package.retain_checks(|id| !unreleased_checks.contains(id))?;
         }
 
         if left_out.is_empty() {

@@ -49,9 +49,7 @@ impl Budget {
         validate_function(&function, header)?;
         let name = &function.name;
 
-        // The attribute holds `name = value` pairs, and each `take` removes those that it reads.
-        // The "inputs" are the pairs that give values to the function's arguments. Take `size`
-        // before the inputs: it is an option, even if an argument has that name too.
+        // Take `size` before the inputs: it is an option, even if an argument has that name too.
         let mut settings = Settings::with_words(attribute, &KINDS.map(|(word, _)| word))?;
         let size = settings.take_number(SIZE, SIZES)?;
         let inputs = function.take_inputs(&mut settings)?;

@@ -34,9 +34,8 @@ pub(super) fn of(check: &Check, step: &Step) -> String {
         }
     }
 
-    // A step with a body in `checks.rs` is shown as that body. `bindings` has `let` statements for
-    // the arguments that cannot be written in place. A step without a body calls the object's
-    // method of the same name.
+    // A step with a body in `checks.rs` is shown as that body. A step without a body calls the
+    // object's method of the same name.
     let Call {
         bindings,
         expression,
@@ -48,8 +47,8 @@ pub(super) fn of(check: &Check, step: &Step) -> String {
         },
     };
 
-    // A step that returns the object (`Shape::Object`) is shown as an assignment, so that the next
-    // line can use the object. A step that returns nothing ends with a semicolon.
+    // A step that returns the object is shown as an assignment, so that the next line can use the
+    // object. A step that returns nothing ends with a semicolon.
     let is_constructor = check.object.is_some() && step.receiver.is_none();
     let statement = match &step.result {
         _ if is_constructor => format!("let mut {variable} = {expression};"),
@@ -99,9 +98,9 @@ impl Call {
             }
         }
 
-        // If the step returns the object (`Shape::Object`), the caller assigns the expression to
-        // `variable`. A body of several statements must then be a block. Its braces are escaped
-        // twice: for this `format!`, and for the format string that is being built.
+        // If the step returns the object, the caller assigns the expression to `variable`. A body
+        // of several statements must then be a block. Its braces are escaped twice: for this
+        // `format!`, and for the format string that is being built.
         let mut expression = join(&words);
         if body.stmts.len() > 1 && matches!(step.result, Shape::Object) {
             expression = format!("{{{{ {expression} }}}}");

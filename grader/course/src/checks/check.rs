@@ -36,13 +36,13 @@ const REFERENCE_PANICS: [(&str, bool); 2] = [("error", false), ("skip", true)];
 
 /// A hidden check of a `checks.rs`.
 ///
-/// Each script of the check starts with the step `first`. If that step constructs an object, a
+/// Each script of the check starts with the step `first_step`. If that step constructs an object, a
 /// random sequence of `operations` on the object follows.
 pub(super) struct Check {
     /// The requirements and the summary from the doc comment.
     pub(super) header: Header,
     /// The first step of each script, which runs the body of the function that has `#[check]`.
-    pub(super) first: Step,
+    pub(super) first_step: Step,
     /// The methods that a script may call on the object that the first step constructs. Empty if
     /// the check constructs no object.
     pub(super) operations: Vec<Step>,
@@ -103,15 +103,11 @@ impl Check {
         let function = Function::new(&item.sig, Some(&item.block))?;
         let id = check_name(&function)?;
 
-        // The attribute holds `name = value` pairs, and each `take` removes those that it reads.
-        // Take the generators of the arguments (`inputs`) first, so that an argument may have the
-        // name of an option.
+        // Take the generators of the arguments first, so that an argument may have the name of an
+        // option.
         let mut settings = Settings::of(attribute)?;
         let inputs = function.take_inputs(&mut settings)?;
 
-        // Read the options. `errors` says how much of an `Err` is compared. `skips_panics` says
-        // whether an input on which the reference panics is skipped. `cases` is the number of
-        // scripts to generate.
         let errors = settings.take_choice("errors", &ERRORS)?;
         let skips_panics = settings.take_choice("reference_panics", &REFERENCE_PANICS)?;
         let cases = settings.take_number("cases", 1..=100_000)?;
@@ -124,8 +120,6 @@ impl Check {
         if let Some(object) = &object {
             methods = all_operations.select(object, settings.take("operations").as_ref())?;
         } else {
-            // `accept` is a function that judges the result, in place of a comparison with the
-            // reference.
             accept = settings.take("accept");
         }
 
@@ -142,10 +136,10 @@ impl Check {
         for method in methods {
             operations.push(reader.read_operation(&id, &method)?);
         }
-        let first = reader.read(id, function, inputs)?;
+        let first_step = reader.read(id, function, inputs)?;
 
         // Without arguments and operations, every generated script would be the same.
-        let default_cases = match (first.arguments.len(), operations.len()) {
+        let default_cases = match (first_step.arguments.len(), operations.len()) {
             (0, 0) => 1,
             (_, 0) => DEFAULT_INPUTS,
             _ => DEFAULT_SEQUENCES,
@@ -153,7 +147,7 @@ impl Check {
 
         let check = Self {
             header,
-            first,
+            first_step,
             operations,
             object,
             accept,
@@ -164,7 +158,7 @@ impl Check {
         if tolerance.is_some() && !check.compares_floats() {
             let message = "`tolerance` has no effect, because the check compares no floats";
             let remedy = "remove `tolerance`; an `accept` function must apply its own";
-            return Err(Mistake::new(&check.first.name, message, remedy));
+            return Err(Mistake::new(&check.first_step.name, message, remedy));
         }
         Ok(check)
     }
@@ -185,7 +179,7 @@ impl Check {
 
     /// Returns the first step, followed by the operations.
     pub(super) fn steps(&self) -> impl Iterator<Item = &Step> {
-        std::iter::once(&self.first).chain(&self.operations)
+        std::iter::once(&self.first_step).chain(&self.operations)
     }
 }
 
@@ -239,9 +233,7 @@ impl StepReader<'_> {
     fn read(&self, id: String, function: Function, inputs: Vec<Pair>) -> Result<Step, Mistake> {
         let mut shapes = Vec::new();
         for argument in &function.arguments {
-            // A `Shape` describes the structure of a type, so that its values can be sent between
-            // the judge and the runner. `Errors::Value` keeps the whole `Err` if an argument is a
-            // `Result`.
+            // An argument that is a `Result` needs its whole `Err`.
             let shape = Shape::of(&argument.ty, self.declarations, Errors::Value, None)?;
 
             let name = &argument.name;
@@ -261,8 +253,6 @@ impl StepReader<'_> {
 
         let output = function.output_type();
 
-        // For the result, `self.errors` says how much of an `Err` is compared. `self.object` is the
-        // type that the check calls methods on, whose values stay in the runner.
         let result = Shape::of(&output, self.declarations, self.errors, self.object)?;
         Ok(Step {
             changed: find_changed_arguments(&function, &shapes, self.object.is_some())?,
@@ -298,7 +288,7 @@ impl StepReader<'_> {
         let step = self.read(id, function, inputs)?;
 
         // The next operation of the script needs an object too. So the method must borrow `self`,
-        // or consume `self` and return a new object (`Shape::Object`).
+        // or consume `self` and return a new object.
         let leaves_object = match step.receiver.as_ref().map(|receiver| &receiver.kind) {
             Some(ReceiverKind::Reference(..)) => true,
             Some(ReceiverKind::Value) => matches!(step.result, Shape::Object),

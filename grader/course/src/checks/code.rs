@@ -35,7 +35,7 @@ impl Code {
 
     /// Appends generated `text`. A compiler error in that text is shown at the bytes `original` of
     /// `checks.rs`, together with `advice`, which may be empty.
-    pub(super) fn push_for(&mut self, original: Range<usize>, advice: &str, text: &str) {
+    pub(super) fn push_with_origin(&mut self, original: Range<usize>, advice: &str, text: &str) {
         self.push_piece(text, original, Some(advice.to_owned()));
     }
 
@@ -62,7 +62,7 @@ impl Code {
         for (replaced, text) in patches {
             self.copy_range(source, rest.start..replaced.start);
             rest.start = replaced.end;
-            self.push_for(replaced, "", &text);
+            self.push_with_origin(replaced, "", &text);
         }
         self.copy_range(source, rest);
     }
@@ -104,12 +104,14 @@ impl Code {
             return Some((first.original.clone(), advice));
         }
 
-        // `translate` gives the exact position if the piece is a copy of the author's text. For
-        // other pieces, use the ends of their range in `checks.rs`.
+        // Only a copy of the author's text has exact positions. For other pieces, use the ends of
+        // their range in `checks.rs`.
         let start = first
-            .translate(generated.start)
+            .position_in_original(generated.start)
             .unwrap_or(first.original.start);
-        let mut end = last.translate(generated.end).unwrap_or(last.original.end);
+        let mut end = last
+            .position_in_original(generated.end)
+            .unwrap_or(last.original.end);
         // The pieces may be in another order than their origins.
         if end < start {
             end = first.original.end;
@@ -122,7 +124,7 @@ impl Piece {
     /// Maps a `position` in generated code to the corresponding position in `checks.rs`. A position
     /// outside this piece of the generated code counts as the nearest end of the piece. Returns
     /// `None` unless the piece was copied from `checks.rs`.
-    fn translate(&self, position: usize) -> Option<usize> {
+    fn position_in_original(&self, position: usize) -> Option<usize> {
         let is_copy = self.advice.is_none();
         let nearest = position.clamp(self.generated.start, self.generated.end);
         let offset = nearest - self.generated.start;

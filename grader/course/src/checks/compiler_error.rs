@@ -47,10 +47,7 @@ impl CompilerError {
         // Generate the code again, to get the map from the generated code to `checks.rs`.
         let expansion = super::expand(course, id, &text).ok()?;
 
-        // Move each highlight (a piece of code that the error points at) to its origin in
-        // `checks.rs`, and drop highlights without an origin. `advice` is our own hint for errors
-        // at that origin, and may be empty. `primary_advice` stays `None` if the primary highlight
-        // has no origin.
+        // Move each highlight to its origin in `checks.rs`, and drop highlights without an origin.
         let mut annotations = Vec::new();
         let mut primary_advice = None;
         for highlight in &self.highlights {

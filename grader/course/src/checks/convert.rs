@@ -58,11 +58,10 @@ impl Converter<'_> {
             Shape::Bool => "bool".to_owned(),
             Shape::Char => "char".to_owned(),
             Shape::Integer(name) => name.clone(),
-            // `Float32` and `Float64` are the protocol's wrappers of `f32` and `f64`.
             Shape::Float(bits) => format!("{prefix}Float{bits}"),
             Shape::String | Shape::Str => "String".to_owned(),
             // Only the target of a reference or a smart pointer is sent.
-            Shape::Reference { target: inner, .. } | Shape::Pointer(_, inner) => {
+            Shape::Reference { target: inner, .. } | Shape::SmartPointer(_, inner) => {
                 self.wire_type(inner)
             }
             Shape::List(_, item) => format!("Vec<{}>", self.wire_type(item)),
@@ -80,14 +79,14 @@ impl Converter<'_> {
                 format!("std::result::Result<{value}, {error}>")
             }
 
-            // `Data` is an enum or a struct of the exercise. Its copy gets a suffix if the protocol
-            // already uses the name (`RESERVED`), as it does `Step`.
+            // The copy of the exercise's type gets a suffix if the protocol already uses the name,
+            // as it does `Step`.
             Shape::Data(data) if RESERVED.contains(&data.name.as_str()) => {
                 format!("{prefix}{}Type", data.name)
             }
             Shape::Data(data) => format!("{prefix}{}", data.name),
             // An error of which only the variant is compared is sent as an enum without fields.
-            Shape::Variant(data) => format!("{prefix}{}Variant", data.name),
+            Shape::ErrorVariant(data) => format!("{prefix}{}Variant", data.name),
             // An error of which nothing is compared is sent as a value without data.
             Shape::AnyError => format!("{prefix}AnyError"),
             // The object on which a check calls methods stays in the runner, so nothing is sent for
@@ -120,10 +119,12 @@ impl Converter<'_> {
             Shape::String | Shape::Str => format!("str::to_owned({value})"),
 
             // Only the target of a pointer is sent. A generator yields that target directly.
-            Shape::Reference { target: inner, .. } | Shape::Pointer(_, inner) => match source {
-                Source::Generator => encode(inner, value),
-                Source::Body => encode(inner, &format!("(&**{value})")),
-            },
+            Shape::Reference { target: inner, .. } | Shape::SmartPointer(_, inner) => {
+                match source {
+                    Source::Generator => encode(inner, value),
+                    Source::Body => encode(inner, &format!("(&**{value})")),
+                }
+            }
 
             // Containers are rebuilt from their encoded parts.
             Shape::List(_, item) | Shape::Set(_, item) => {
@@ -138,9 +139,7 @@ impl Converter<'_> {
             Shape::Option(inner) => convert_option(inner, value, encode),
             Shape::Result(ok, error) => convert_result(ok, error, value, encode),
             // An enum or a struct of the exercise is converted to the protocol's copy of that type.
-            // For `Variant`, an error of which only the variant is compared, the copy has no
-            // fields.
-            Shape::Data(data) | Shape::Variant(data) => {
+            Shape::Data(data) | Shape::ErrorVariant(data) => {
                 // A student may add variants to an enum, but no correct result has them.
                 let arms = convert_variants(data, &data.path, &wire, encode);
                 let unknown = format!("this variant of `{}` is not in the starter", data.name);
@@ -186,8 +185,7 @@ impl Converter<'_> {
                 }
             }
 
-            // `path` names a smart pointer, such as `Box`.
-            Shape::Pointer(path, inner) => format!("{path}::from({})", decode(inner, value)),
+            Shape::SmartPointer(path, inner) => format!("{path}::from({})", decode(inner, value)),
 
             // Containers are rebuilt from their decoded parts.
             Shape::List(List::Vec | List::Slice, item) => {
@@ -217,11 +215,9 @@ impl Converter<'_> {
                 format!("match {value} {{ {arms} }}")
             }
 
-            // The contents of these values were not sent. `Variant` is an error of which only the
-            // variant's name remains, which a check's `accept` function gets as a `&str`.
-            // `AnyError` is an error of which nothing remains, and `Object` is the object on which
-            // a check calls methods.
-            Shape::Variant(_) => format!("&*format!(\"{{:?}}\", {value}).leak()"),
+            // The contents of these values were not sent. A check's `accept` function gets the name
+            // of an error's variant as a `&str`.
+            Shape::ErrorVariant(_) => format!("&*format!(\"{{:?}}\", {value}).leak()"),
             Shape::AnyError | Shape::Object => "()".to_owned(),
         }
     }

@@ -36,8 +36,7 @@ const CHANGED_ADVICE: &str = "the value that the body leaves in this argument is
 /// Also fails if a step returns the check's object, on which later steps call methods, in a form
 /// that the driver cannot store.
 pub(super) fn write(file: &File<'_>, protocol: &str) -> Result<Code, Mistake> {
-    // Helpers are the other items of `checks.rs`, such as functions and constants. Students get the
-    // driver, so copy only the helpers that the steps use.
+    // Students get the driver, so copy only the helpers that the steps use.
     let mut uses = Uses::default();
     for step in file.checks.iter().flat_map(Check::steps) {
         uses.add_function(step);
@@ -121,7 +120,7 @@ impl StepWriter<'_> {
             _ => format!("mut this: {object} = self.take_object()"),
         };
         self.code
-            .push_for(bytes(receiver), "", &format!("        let {binding};\n"));
+            .push_with_origin(bytes(receiver), "", &format!("        let {binding};\n"));
     }
 
     /// Writes a `let` for each argument of the step, which converts the value that the judge sent
@@ -137,7 +136,7 @@ impl StepWriter<'_> {
                     let owned = self.converter.decode(target, &sent);
                     let statement = format!("        let mut {sent} = {owned};\n");
                     self.code
-                        .push_for(bytes(&argument.ty), DATA_ADVICE, &statement);
+                        .push_with_origin(bytes(&argument.ty), DATA_ADVICE, &statement);
                     format!("&mut {sent}")
                 }
                 _ if self.object.is_some() => self.converter.decode(shape, &sent),
@@ -158,20 +157,19 @@ impl StepWriter<'_> {
         self.code.push(&format!("        let mut {name}: "));
         self.copy_type(ty);
         self.code.push(" = ");
-        self.code.push_for(bytes(ty), advice, value);
+        self.code.push_with_origin(bytes(ty), advice, value);
         self.code.push(";\n");
     }
 
     /// Writes the driver's statement `let body_result = ..`, which runs the body of the step in a
-    /// closure. `push_for` appends generated text together with the place in `checks.rs` at which a
-    /// compiler error in that text is shown.
+    /// closure.
     fn run_body(&mut self) {
         let step = self.step;
         self.code
             .push("        let body_result = Driver::run_body::<");
         match &step.output {
             Some(output) => self.copy_type(output),
-            None => self.code.push_for(bytes(&step.name), "", "()"),
+            None => self.code.push_with_origin(bytes(&step.name), "", "()"),
         }
 
         // The closure must only borrow an argument that is read after the body.
@@ -195,7 +193,7 @@ impl StepWriter<'_> {
             }
             let call = format!("this.{}({})", step.name, names.join(", "));
             let advice = "an operation without a body needs the signature of the type's method";
-            self.code.push_for(bytes(&step.name), advice, &call);
+            self.code.push_with_origin(bytes(&step.name), advice, &call);
         }
         self.code.push(");\n");
     }
@@ -212,7 +210,7 @@ impl StepWriter<'_> {
             .encode(&step.result, "(&body_result)", Source::Body);
         let text = format!("        let step_response = {response};\n        {keep}\n");
         let place = step.output.as_ref().map_or(bytes(&step.name), bytes);
-        self.code.push_for(place, DATA_ADVICE, &text);
+        self.code.push_with_origin(place, DATA_ADVICE, &text);
 
         if step.changed.is_empty() {
             self.code.push("        step_response");
@@ -251,7 +249,8 @@ impl StepWriter<'_> {
                 .converter
                 .encode(&step.shapes[index], &borrowed, Source::Body);
             let field = format!("{}: {value}, ", argument.name);
-            self.code.push_for(bytes(&argument.ty), DATA_ADVICE, &field);
+            self.code
+                .push_with_origin(bytes(&argument.ty), DATA_ADVICE, &field);
         }
         self.code.push("}");
     }

@@ -89,7 +89,7 @@ struct CheckWriter<'a> {
 impl CheckWriter<'_> {
     /// Writes a `judge::Check` that generates the scripts of `check` and judges their responses.
     fn write_check(&mut self, check: &Check) {
-        let id = &check.first.id;
+        let id = &check.first_step.id;
         self.code.push(&format!(
             "judge::Check {{ name: {id:?}, run: |property| {{\n"
         ));
@@ -109,7 +109,7 @@ impl CheckWriter<'_> {
 
         // The second argument is the property that the responses must satisfy.
         match (&check.accept, check.tolerance) {
-            (Some(accept), _) => self.write_acceptance(&check.first, accept),
+            (Some(accept), _) => self.write_acceptance(&check.first_step, accept),
             (None, Some(tolerance)) => self.write_tolerant_comparison(tolerance),
             (None, None) => self.code.push("&judge::matches_reference"),
         }
@@ -163,7 +163,6 @@ impl CheckWriter<'_> {
         ));
 
         // Write the author's generators. A generator may yield several arguments, as a tuple.
-        // `patterns` gets a pattern for the value of each generator.
         let mut patterns = Vec::new();
         let mut generated_indices = Vec::new();
         for input in &step.inputs {
@@ -179,11 +178,11 @@ impl CheckWriter<'_> {
         }
 
         // The other arguments are a `bool` or an enum without fields, so choose from all their
-        // values. `referent` strips references from the argument's type.
+        // values.
         for (index, shape) in step.shapes.iter().enumerate() {
             if !generated_indices.contains(&index) {
                 let place = self.place_of(&step.arguments[index].name);
-                let values = self.list_values(shape.referent());
+                let values = self.list_values(shape.without_references());
                 self.code.push(&format!(
                     "judge::calls::Generator::new({place}, \
                      || judge::calls::prelude::select(vec![{values}]), |value| value),\n"
@@ -237,16 +236,14 @@ impl CheckWriter<'_> {
         let advice = format!("this must be a generator of values for `{ty}`");
         let converted = self.converter.encode(&shape, "(&value)", Source::Generator);
 
-        // `push_for` appends generated text. A compiler error in that text is shown at `place` in
-        // `checks.rs`, with the `advice`.
         let start = format!(
             "judge::calls::Generator::new({}, || ",
             self.place_of(&input.value)
         );
-        self.code.push_for(place.clone(), &advice, &start);
+        self.code.push_with_origin(place.clone(), &advice, &start);
         self.code.copy(self.source, &input.value);
         self.code
-            .push_for(place, &advice, &format!(", |value| {converted}),\n"));
+            .push_with_origin(place, &advice, &format!(", |value| {converted}),\n"));
     }
 
     /// Returns the source text of all values of `shape`, separated by commas. The type must be a
@@ -288,14 +285,13 @@ impl CheckWriter<'_> {
         // Declare a small function through which a closure can be called with these values.
         self.code.push(&declare_apply_to(values.len()));
 
-        // `push_for` makes a compiler error in the text appear at `accept` in `checks.rs`, with
-        // advice.
         let place = self.place_of(accept);
         let start = format!(
             "judge::calls::require_accepted::<{prefix}Script, _>\
              ({place}, sent_step, sent_response, move || "
         );
-        self.code.push_for(bytes(accept), ACCEPT_ADVICE, &start);
+        self.code
+            .push_with_origin(bytes(accept), ACCEPT_ADVICE, &start);
         self.write_call(accept, &tuple(values));
         self.code.push(")\n}");
     }
@@ -336,7 +332,8 @@ impl CheckWriter<'_> {
             }
 
             let decoded = format!(" = {};\n", self.converter.decode(shape, &sent));
-            self.code.push_for(bytes(accept), ACCEPT_ADVICE, &decoded);
+            self.code
+                .push_with_origin(bytes(accept), ACCEPT_ADVICE, &decoded);
             names.push(name);
         }
         names
@@ -347,12 +344,12 @@ impl CheckWriter<'_> {
         let place = bytes(accept);
         if matches!(accept, Expr::Closure(_)) {
             let start = format!("apply_to({values}, ");
-            self.code.push_for(place, ACCEPT_ADVICE, &start);
+            self.code.push_with_origin(place, ACCEPT_ADVICE, &start);
             self.code.copy(self.source, accept);
             self.code.push(")");
         } else {
             let call = format!("({}){values}", &self.source[place.clone()]);
-            self.code.push_for(place, ACCEPT_ADVICE, &call);
+            self.code.push_with_origin(place, ACCEPT_ADVICE, &call);
         }
     }
 }

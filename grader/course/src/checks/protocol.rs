@@ -97,7 +97,7 @@ fn declare(shape: &Shape) -> Option<String> {
             let with_bits = FLOAT.replace("BITS", &bits.to_string());
             Some(with_bits.replace("$DEFAULT", tolerance))
         }
-        Shape::Data(data) | Shape::Variant(data) => Some(declare_copy(shape, data)),
+        Shape::Data(data) | Shape::ErrorVariant(data) => Some(declare_copy(shape, data)),
         _ => None,
     }
 }
@@ -154,7 +154,6 @@ fn declare_fields(variant: &Variant, visibility: &str) -> String {
             format!("{member}: ")
         };
 
-        // `wire_type` gives the type in which the field is sent between the judge and the runner.
         fields.push(format!("{visibility}{label}{}", CONVERTER.wire_type(shape)));
     }
 

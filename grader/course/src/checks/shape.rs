@@ -26,7 +26,7 @@ pub(super) enum Shape {
         target: Box<Self>,
     },
     /// A `Box`, `Rc`, `Arc` or `Cow`, with the path of the pointer type and the target.
-    Pointer(&'static str, Box<Self>),
+    SmartPointer(&'static str, Box<Self>),
     /// A sequence, with its kind and its elements.
     List(List, Box<Self>),
     /// A set, with the name of the collection, such as `HashSet`, and its elements.
@@ -41,7 +41,7 @@ pub(super) enum Shape {
     /// An error whose contents are ignored.
     AnyError,
     /// An error enum of which only the variant is compared, and not its fields.
-    Variant(Data),
+    ErrorVariant(Data),
     /// The type that a check constructs and then calls methods on. Its values stay in the runner,
     /// and are never sent.
     Object,
@@ -102,9 +102,9 @@ impl Shape {
     }
 
     /// Returns the description of the type behind any references: `u8` for `&&u8`.
-    pub(super) fn referent(&self) -> &Self {
+    pub(super) fn without_references(&self) -> &Self {
         match self {
-            Self::Reference { target, .. } => target.referent(),
+            Self::Reference { target, .. } => target.without_references(),
             _ => self,
         }
     }
@@ -116,7 +116,7 @@ impl Shape {
     /// Returns whether the type is a `bool` or an enum without fields. An argument of such a type
     /// needs no generator, because the grader can list all its values.
     pub(super) fn is_enumerable(&self) -> bool {
-        match self.referent() {
+        match self.without_references() {
             Self::Bool => true,
             Self::Data(data) => {
                 let mut variants = data.variants.iter();
@@ -131,7 +131,7 @@ impl Shape {
     pub(super) fn parts(&self) -> Vec<&Self> {
         let children: Vec<&Self> = match self {
             Self::Reference { target: inner, .. }
-            | Self::Pointer(_, inner)
+            | Self::SmartPointer(_, inner)
             | Self::List(_, inner)
             | Self::Set(_, inner)
             | Self::Option(inner) => vec![inner],

@@ -14,7 +14,7 @@ use moulinette_model::ids::ExerciseId;
 pub(crate) struct CheckCode {
     pub(crate) name: String,
     /// The check's own function, which is the constructor if there are operations.
-    pub(crate) first: TokenStream,
+    pub(crate) first_step: TokenStream,
     pub(crate) operations: Vec<OperationCode>,
 }
 
@@ -64,8 +64,8 @@ fn read_check(check: &Check) -> CheckCode {
     }
 
     CheckCode {
-        name: check.first.name.to_string(),
-        first: code_of(&check.first),
+        name: check.first_step.name.to_string(),
+        first_step: code_of(&check.first_step),
         operations,
     }
 }

@@ -92,8 +92,6 @@ pub fn adjustments(
     exercises: &[ExerciseId],
     scale: Scale,
 ) -> Result<Decisions, Vec<Diagnostic>> {
-    // `source` collects the problems, each under the dotted path of its TOML key, such as
-    // `adjustment.0`. `parse` fails if there are any.
     parse(path, text, |file: AdjustmentsFile, source| {
         let mut reader = Reader {
             source,

@@ -20,8 +20,6 @@ pub fn exercise(
     id: &ExerciseId,
     crates: &BTreeSet<String>,
 ) -> Result<Exercise, Vec<Diagnostic>> {
-    // `source` collects the problems, each under the dotted path of its TOML key, in which `*`
-    // stands for the index in a list. `parse` fails if there are any problems.
     parse(path, text, |exercise: Exercise, source| {
         if exercise.id != *id {
             source.report(
@@ -34,10 +32,8 @@ pub fn exercise(
         source.require_text("title", &exercise.title);
         source.require_text("summary", &exercise.summary);
 
-        // `entry` is the path of the crate's root file, such as `src/lib.rs`.
         validate_entry(&exercise.entry, source);
-        // `allows` lists the restricted modules that submissions may use. The enums here and below
-        // are cast to numbers only so that duplicates can be found.
+        // The enums here and below are cast to numbers only so that duplicates can be found.
         let allowed_modules = exercise.allows.iter().map(|module| *module as u8);
         source.require_unique("allows.*", allowed_modules);
         validate_crates(&exercise, crates, source);
@@ -167,8 +163,6 @@ fn validate_requirements(requirements: &[Requirement], source: &mut Source<'_>) 
             source.require_text(&format!("{path}.title"), title);
         }
 
-        // A text must be one line. `unwrapped` first joins the lines of a text that the author has
-        // wrapped.
         source.require_text(
             &format!("{path}.text"),
             &requirement.text.with_joined_lines(),
@@ -211,8 +205,6 @@ fn validate_invariants(exercise: &Exercise, source: &mut Source<'_>) {
             source.report(&format!("{path}.id"), "invalid invariant ID", remedy);
         }
 
-        // A text must be one line. `unwrapped` first joins the lines of a text that the author has
-        // wrapped.
         source.require_text(&format!("{path}.text"), &invariant.text.with_joined_lines());
 
         source.require_unique(&format!("{path}.checks.*"), &invariant.checks);

@@ -166,7 +166,6 @@ pub(crate) fn rubric_with_skipped(
 ) -> Result<Rubric, Vec<Diagnostic>> {
     let known = Known { checks, skipped };
 
-    // `source` collects the problems of the file. If any problem is reported, `parse` fails.
     parse(path, text, |file: RubricFile, source| {
         if file.exercise != *exercise {
             let remedy = format!("write `{exercise}`, or rename the file");
@@ -299,7 +298,6 @@ fn build_criteria(
         source.require_text(&format!("criterion.{index}.title"), &table.title);
         let members = &checks_by_criterion[index];
 
-        // Validate `per_finding`, the points that each finding of a lint costs.
         validate_per_finding(index, &table, members, source);
         criteria.push(Criterion {
             checks: assign_weights(index, &table, members, known, weightless, source),

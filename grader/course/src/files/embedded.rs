@@ -11,7 +11,7 @@ use std::{fs, io};
 
 use walkdir::WalkDir;
 
-use super::layout::{PARTS, is_ignored};
+use super::layout::{COURSE_PARTS, is_ignored};
 
 /// The two sets of files that are embedded in the moulinette executable.
 #[derive(Debug, Clone, Copy)]
@@ -61,7 +61,7 @@ impl Embedded {
             unseen.insert(Path::new(path), bytes);
         }
 
-        for part in PARTS {
+        for part in COURSE_PARTS {
             // The build script skips the same files.
             let walk = WalkDir::new(root.join(part)).follow_links(true);
             let entries = walk.sort_by_file_name().into_iter();

@@ -163,10 +163,10 @@ impl Handout {
     /// A whole course has hundreds of megabytes, so a success is recorded in `cache_dir`. The files
     /// are not hashed again until the metadata of a file changes.
     pub fn verify(&self, cache_dir: &Path) -> Result<(), Damaged> {
-        // `state` is a text made of each file's inode, size and change time.
-        let state = self.describe_metadata()?;
+        let file_metadata = self.describe_metadata()?;
         let record = cache_dir.join("verified-handout");
-        let is_unchanged = fs::read_to_string(&record).is_ok_and(|recorded| recorded == state);
+        let is_unchanged =
+            fs::read_to_string(&record).is_ok_and(|recorded| recorded == file_metadata);
         if is_unchanged {
             return Ok(());
         }
@@ -180,7 +180,7 @@ impl Handout {
         }
 
         // With a read-only cache, the files are simply checked every time.
-        let _ = cache::write_atomically(&record, state.as_bytes());
+        let _ = cache::write_atomically(&record, file_metadata.as_bytes());
         Ok(())
     }
 

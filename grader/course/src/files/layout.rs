@@ -2,7 +2,7 @@
 
 /// The folders and files of a course, relative to its root. Sample submissions are test data, and
 /// are not listed.
-pub(crate) const PARTS: &[&str] = &[
+pub(crate) const COURSE_PARTS: &[&str] = &[
     "Cargo.toml",
     "Cargo.lock",
     "exercises",

@@ -6,7 +6,7 @@ use walkdir::WalkDir;
 
 use crate::Tree;
 use crate::config::lint_tools;
-use crate::files::layout::{PARTS, is_ignored};
+use crate::files::layout::{COURSE_PARTS, is_ignored};
 use crate::files::{Course, Origin, hash_file};
 use moulinette_model::ids::ExerciseId;
 
@@ -66,7 +66,7 @@ impl Course {
     /// Returns a digest of the sizes and times of the files of the course in `root`, without
     /// reading a file. `path_crates` are the folders of [`Self::path_crates`].
     pub fn digest_file_times(root: &Path, path_crates: &[String]) -> blake3::Hash {
-        let mut parts = [PARTS, &lint_tools::ROOT_FILES].concat();
+        let mut parts = [COURSE_PARTS, &lint_tools::ROOT_FILES].concat();
         parts.extend(path_crates.iter().map(String::as_str));
 
         let mut hasher = blake3::Hasher::new();

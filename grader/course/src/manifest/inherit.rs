@@ -41,8 +41,7 @@ impl Manifest {
             replace_if_inherited(lints, root.get(&["workspace", "lints"]));
         }
 
-        // Each dependency of the package (`own`) is merged with the workspace's dependency of the
-        // same name (`base`), if it inherits.
+        // An inherited dependency is merged with the workspace's dependency of the same name.
         let shared = root.workspace_dependencies();
         self.replace_dependencies(|own| {
             let base = shared.iter().find(|base| base.name == own.name);

@@ -199,7 +199,6 @@ impl<'a> Reader<'a> {
             let syntax = ItemSyntax::read(tokens, at);
             at = syntax.end;
 
-            // `test_cfg` holds the `cfg` options of a build with `--test`.
             if self.test_cfg.disables(tokens, &syntax.attributes) {
                 continue;
             }

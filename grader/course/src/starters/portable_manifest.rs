@@ -107,7 +107,7 @@ impl PortableManifest {
     fn declare_public_tests(&mut self, suite: &Suite) {
         let manifest = &mut self.contents;
 
-        // Remove each test target whose file had only tests of other assignments (`is_cut_out`).
+        // Remove each test target whose file had only tests of other assignments.
         manifest.retain_targets(TargetList::Tests, |test| !is_cut_out(test, suite));
 
         for target in &suite.targets {

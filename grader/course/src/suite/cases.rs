@@ -49,8 +49,7 @@ impl Suite {
         for (path, bytes) in secret_cases.flat_map(|case| &case.files) {
             let name = Path::new(path).file_name();
 
-            // With `false`, `files_for` yields only the files that are not secret.
-            let mut public_files = self.files_for(false);
+            let mut public_files = self.public_files();
             let copy = public_files.find(|(public_path, public_bytes)| {
                 let has_same_name = Path::new(public_path).file_name() == name;
                 has_same_name && public_bytes == bytes && !bytes.is_empty()
@@ -118,8 +117,7 @@ impl Suite {
             return;
         }
 
-        // Hash the exercise's permissions, `allows` and `network`. Without a permission, the
-        // reference may answer with an error message.
+        // Without a permission, the reference may answer with an error message.
         let Exercise {
             id,
             allows,
@@ -139,8 +137,7 @@ impl Suite {
         folders.extend(own_folders.iter().map(String::as_str));
         hasher.update(course.digest(&folders).as_bytes());
 
-        // With `false`, `files_for` yields only the test files that are not secret.
-        for (path, bytes) in self.files_for(false) {
+        for (path, bytes) in self.public_files() {
             hash_file(hasher, path, bytes);
         }
     }

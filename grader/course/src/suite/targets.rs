@@ -73,8 +73,6 @@ fn read_package(
     let features = manifest.default_features();
     let mut targets = Vec::new();
 
-    // A product is the crate `cargo_toml`'s description of a library, a program or an integration
-    // test.
     for (kind, product) in list_products(&manifest, files) {
         // Like cargo, skip a target that requires a feature which is off by default.
         let is_built = product

@@ -191,7 +191,8 @@ impl Testing<'_> {
 
     /// Gives `test` this `verdict` without running it. `detail` is the explanation.
     fn settled(&self, test: &Test, verdict: Verdict, detail: &str) -> Lookup<'_> {
-        let cleaned = units::clean(detail, &harness::alias(self.tests.admitted.sources()));
+        let cleaned =
+            units::hide_grader_edits(detail, &harness::alias(self.tests.admitted.sources()));
         Lookup::Settled(Box::new(CheckRun::settled(record(
             test.id.clone(),
             verdict,
@@ -276,7 +277,10 @@ impl Testing<'_> {
     /// with every submission or grading.
     fn without_temporary_names(&self, message: &str) -> String {
         let alias = harness::alias(self.tests.admitted.sources());
-        workdir::make_relative(&units::clean(message, &alias), &self.context.env.scratch)
+        workdir::make_relative(
+            &units::hide_grader_edits(message, &alias),
+            &self.context.env.scratch,
+        )
     }
 
     /// Runs one `test` of the submission's compiled test `program` in the sandbox.

@@ -80,7 +80,7 @@ fn follow_paths(
     let mut crates = vec![folder.path.clone()];
     for index in 0..MAX_CRATES {
         let current = crates.get(index)?.clone();
-        // `package_name` refuses a manifest that is a link or is too large.
+        // The name is read first, to refuse a manifest that is a link or is too large.
         let Some(manifest) = package_name(&current).and_then(|_| Manifest::read(&current)) else {
             continue;
         };

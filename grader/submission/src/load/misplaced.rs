@@ -94,19 +94,17 @@ impl<'a> Search<'a> {
         };
         let targets = Targets::find(sources, &StudentManifest::read(sources), exercise);
 
-        // `entry` is the path of the crate's root file, such as `src/lib.rs`.
-        let Some(entry) = &targets.entry else {
+        let Some(entry) = &targets.graded_root else {
             return outcome;
         };
 
-        // `graded` maps the path of each file that is part of a crate to its text.
-        let graded = find_modules(sources, &targets);
+        let graded_texts = find_modules(sources, &targets);
         let mut reported = 0;
 
         // The candidates are the Rust files and archives in the folder, and the Rust files outside
-        // all exercises. Graded files and the crate's data files (`assets`) are skipped.
+        // all exercises. Graded files and the crate's data files are skipped.
         for (path, text) in self.read_candidates(folder) {
-            if graded.contains_key(&path) || sources.assets.contains_key(&path) {
+            if graded_texts.contains_key(&path) || sources.assets.contains_key(&path) {
                 continue;
             }
 
@@ -115,12 +113,11 @@ impl<'a> Search<'a> {
                 continue;
             }
 
-            // Find the graded file that the candidate resembles. A path with a `stem` is an
-            // archive, whose contents are compared.
-            let original = if archive::stem(&path).is_some() {
-                self.find_original_in_archive(&folder.path.join(&path), &graded, entry)
+            // Find the graded file that the candidate resembles.
+            let original = if archive::strip_archive_extension(&path).is_some() {
+                self.find_original_in_archive(&folder.path.join(&path), &graded_texts, entry)
             } else {
-                find_original(&path, &text, &graded, entry)
+                find_original(&path, &text, &graded_texts, entry)
             };
             let Some(original) = original else {
                 continue;
@@ -331,7 +328,7 @@ fn read_loose_files(
     limits: &LoadLimits,
 ) -> impl Iterator<Item = (String, String)> {
     read_files(&folder.path, 1, None, limits)
-        .filter(|(name, _)| archive::stem(name).is_none())
+        .filter(|(name, _)| archive::strip_archive_extension(name).is_none())
         .map(|(name, text)| {
             let path = Path::new(&folder.name).join(name);
             (path.display().to_string(), text)
@@ -383,7 +380,7 @@ fn read_entry(folder: &Path, entry: &DirEntry, limits: &LoadLimits) -> Option<(S
     if !entry.file_type().is_file() || path.contains(char::is_control) {
         return None;
     }
-    if archive::stem(path).is_some() {
+    if archive::strip_archive_extension(path).is_some() {
         return Some((path.to_owned(), String::new()));
     }
 

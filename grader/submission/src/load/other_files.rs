@@ -66,8 +66,8 @@ pub(super) fn read(layout: &Layout, submission: &Submission, later_entries: &[&s
         other.exercises.insert(id.clone(), files);
     }
 
-    // Read the files outside all exercises. `unassigned` has every folder that belongs to no
-    // exercise, including nested folders. So each folder is read only to a depth of 1.
+    // Read the files outside all exercises. Nested folders are listed too, so each folder is read
+    // only to a depth of 1.
     for folder in &layout.unassigned {
         if !later_entries.contains(&top_entry(&folder.name)) {
             other.outside.add_folder(&folder.path, &folder.name, 1);

@@ -72,7 +72,6 @@ pub(super) fn read(
         return Ok(None);
     }
 
-    // `places` has, for each file, one path in the crate, several possible paths, or none.
     let places = placement::place(&files, exercise);
     if !has_placed_code(&files, &places, exercise) {
         let finding = explain_unknown(&files, as_crate, exercise);
@@ -126,7 +125,7 @@ fn initial_sources(as_crate: &LoadOutcome, files: &[File]) -> Sources {
     let LoadOutcome::Received(sources) = as_crate else {
         return Sources::default();
     };
-    if !files.iter().all(|file| file.has_full_path) {
+    if !files.iter().all(|file| file.is_at_crate_path) {
         return Sources::default();
     }
 
@@ -288,7 +287,7 @@ fn has_other_root(files: &[File], exercise: &Exercise) -> bool {
 
     // The student lacks the starter's root file, but has a `lib.rs` beside the folder `src`.
     let has_entry = files.iter().any(|file| file.path == exercise.entry);
-    let is_at_top = |file: &File| file.has_full_path && file.path == "lib.rs";
+    let is_at_top = |file: &File| file.is_at_crate_path && file.path == "lib.rs";
     let is_moved = !has_entry && files.iter().any(is_at_top);
 
     is_renamed || is_moved
@@ -380,9 +379,11 @@ fn add(sources: &mut Sources, path: &str, file: &File) {
         return;
     }
 
-    // `uploaded_as` maps each path in the crate to the name under which the student uploaded the
-    // file. `has_full_path` means that the file was uploaded at its path in the crate.
-    let name = if file.has_full_path { path } else { &file.name };
+    let name = if file.is_at_crate_path {
+        path
+    } else {
+        &file.name
+    };
     let path = path.to_owned();
     sources.uploaded_as.insert(path.clone(), name.to_owned());
 
@@ -415,7 +416,7 @@ fn add(sources: &mut Sources, path: &str, file: &File) {
 fn report_unknown(sources: &mut Sources, files: &[File], places: &[Place], exercise: &Exercise) {
     // Before the upload was recognised as partial, it was read as a whole crate. That reading could
     // not see the modules that the starter's files declare. It may therefore have reported a
-    // module's file as an ungraded copy of another file (`MISPLACED_ENTRY`). Withdraw that finding
+    // module's file as an ungraded copy of another file. Withdraw that finding
     // if the file has a path in the crate after all.
     let is_placed = |name: &String| places.contains(&Place::At(name.clone()));
     sources
@@ -424,9 +425,7 @@ fn report_unknown(sources: &mut Sources, files: &[File], places: &[Place], exerc
 
     let mut new_findings = Vec::new();
     for (file, place) in files.iter().zip(places) {
-        // `has_full_path` means that the upload is laid out like the crate, so `file.path` is the
-        // file's path in the crate.
-        let name = if file.has_full_path {
+        let name = if file.is_at_crate_path {
             &file.path
         } else {
             &file.name
@@ -434,7 +433,7 @@ fn report_unknown(sources: &mut Sources, files: &[File], places: &[Place], exerc
 
         // Skip files that are graded after all, and files such as tests, examples and extra
         // programs.
-        let is_loaded = file.has_full_path && sources.uploaded_as.contains_key(name);
+        let is_loaded = file.is_at_crate_path && sources.uploaded_as.contains_key(name);
         let is_other_target =
             is_outside_build(&file.path, exercise) || file.path.starts_with("src/bin/");
 

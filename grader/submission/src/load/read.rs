@@ -96,7 +96,6 @@ pub(super) fn exercise(
     if let Err(error) = reader.load_manifests() {
         let finding = report_unreadable_manifest(error.into_message());
 
-        // `finish` returns this outcome, unless a read failed because of the host.
         return reader.finish(|_| LoadOutcome::Malformed(vec![finding]));
     }
     // A submission's build script is never run. Record the script as skipped, which the student is
@@ -129,9 +128,7 @@ pub(super) fn exercise(
             .iter()
             .any(|path| reader.sources.skipped.contains_key(path));
 
-    // `entry` is the root file of the crate that the exercise is about. Without it, nothing is
-    // graded.
-    if targets.entry.is_none() || is_program_unreadable {
+    if targets.graded_root.is_none() || is_program_unreadable {
         let finding = reader.explain_missing_entry(&candidates, &exercise.entry);
         return reader.finish(|_| LoadOutcome::Malformed(vec![finding]));
     }
@@ -308,11 +305,9 @@ impl<'a> Reader<'a> {
             self.add_words(path);
         }
 
-        // `unnamed` holds the files and folders that no loaded code has named yet. Start with those
-        // directly in the exercise's folder.
-        let mut unnamed = self.list("");
+        let mut not_yet_named = self.list("");
         loop {
-            let named: Vec<Listed> = unnamed
+            let named: Vec<Listed> = not_yet_named
                 .extract_if(.., |listed| self.is_named(&listed.path, listed.is_dir))
                 .collect();
             if named.is_empty() {
@@ -324,13 +319,13 @@ impl<'a> Reader<'a> {
                 if !is_dir {
                     self.load(&path);
                 } else if depth <= self.limits.depth {
-                    unnamed.extend(self.list(&path));
+                    not_yet_named.extend(self.list(&path));
                 }
             }
         }
 
         // Record the files that differ from a named module only in case, such as `Clock.rs`.
-        self.note_wrong_case(unnamed);
+        self.note_wrong_case(not_yet_named);
     }
 
     fn add_words(&mut self, text: &str) {

@@ -160,8 +160,6 @@ fn sort_latest_first<'a>(
             folder,
             time: times.get(top_entry(&folder.name)).copied(),
             is_preferred,
-            // A spare copy is a folder with a word such as `old`, `backup` or `starter` in its
-            // path.
             is_backup: !is_preferred && locate::is_spare_copy(&folder.name),
         });
     }

@@ -47,7 +47,7 @@ pub(super) fn release_other_packages(folders: &mut [Folder], course: &Sought) {
 
         // The exercise's own crate may be missing or renamed. Another crate must not be graded in
         // its place merely because its folder's name shares a word with the exercise
-        // (`Match::Loose`). A numbered exercise is exempt, since its number identifies it.
+        //. A numbered exercise is exempt, since its number identifies it.
         let is_exercise_missing = !expected.contains_key(&label.id);
         let shares_only_a_word = label.quality == Match::Loose && label.id.number().is_none();
         let is_unrelated = has_other_crates
@@ -97,10 +97,8 @@ fn find_expected_packages(folders: &[Folder], course: &Sought) -> ExpectedPackag
     }
 
     for (id, packages) in &mut expected {
-        // `Match` is ordered from best to worst. Up to `OtherCase`, the name is the ID except for
-        // case and separators.
         let is_namesake = |package: &String| {
-            match_package(package, id).is_some_and(|quality| quality <= Match::OtherCase)
+            match_package(package, id).is_some_and(|quality| quality.is_whole_id())
         };
         if packages.iter().any(is_namesake) {
             packages.retain(is_namesake);

@@ -36,6 +36,13 @@ pub enum Match {
     Inferred,
 }
 
+impl Match {
+    /// Returns whether the name is the exercise's ID, except for case and separators.
+    pub(super) fn is_whole_id(self) -> bool {
+        self <= Self::OtherCase
+    }
+}
+
 /// The Rust code in a folder, most complete first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Contents {

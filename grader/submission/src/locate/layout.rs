@@ -166,7 +166,7 @@ impl Layout {
         };
 
         // A package such as `list_sort` may merely share a word with the exercise `list`.
-        let is_clearly_named = quality <= Match::OtherCase || other.number().is_some();
+        let is_clearly_named = quality.is_whole_id() || other.number().is_some();
         if other != *id && is_clearly_named {
             self.notes.push(msg!(
                 "note-other-package",

@@ -110,7 +110,7 @@ impl Search {
         let keeps_label = folder
             .label
             .as_ref()
-            .is_some_and(|label| label.id == id || label.quality <= Match::OtherCase);
+            .is_some_and(|label| label.id == id || label.quality.is_whole_id());
         if !keeps_label {
             folder.assign(id, Match::Inferred);
         }
@@ -160,7 +160,7 @@ impl Search {
             if !entry.file_type()?.is_file() {
                 self.label_by_name(&mut child, &name, holds_modules);
                 children.push(child);
-            } else if let Some(stem) = archive::stem(&name) {
+            } else if let Some(stem) = archive::strip_archive_extension(&name) {
                 self.label_by_name(&mut child, stem, holds_modules);
                 self.archives.push_back(child);
             }
@@ -200,14 +200,12 @@ impl Search {
             .file_name()
             .unwrap_or_default()
             .to_string_lossy();
-        // `self.budget` holds the upload's remaining size limits. A successful extraction returns
-        // the number of files that it rejected, such as links.
         match archive::extract(&archive.path, &destination, &mut self.budget) {
             Ok(0) => {}
-            Ok(rejected) => self.notes.push(msg!(
+            Ok(rejected_entries) => self.notes.push(msg!(
                 "note-skipped-entries",
                 archive = name.to_string(),
-                count = rejected.to_string()
+                count = rejected_entries.to_string()
             )),
             Err(ArchiveError::Host(error)) => return Err(LoadError::Extract(error)),
             Err(error) => {

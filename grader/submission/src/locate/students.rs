@@ -62,7 +62,7 @@ fn parent_of_owners(copies: &[Folder]) -> Option<&Path> {
     for path in paths {
         // A copy that contains all other copies has no further name, and is one student's crate.
         let name = path.iter().nth(parent.iter().count())?.to_str()?;
-        owners.insert(archive::stem(name).unwrap_or(name));
+        owners.insert(archive::strip_archive_extension(name).unwrap_or(name));
     }
     (owners.len() > 1).then_some(parent)
 }

@@ -18,7 +18,7 @@ impl StudentManifest {
         let default_package = Package::new(default_name, default_version.clone());
         let package = self.package().unwrap_or(&default_package);
 
-        // `get` fails for a value that is inherited from a workspace that was not uploaded.
+        // A value may be inherited from a workspace that was not uploaded.
         let version = package.version.get().unwrap_or(&default_version);
         let authors = package.authors.get().map(|authors| authors.join(":"));
         let readme = package.readme.get().ok().and_then(|file| file.as_path());

@@ -48,7 +48,7 @@ impl StudentManifest {
             return Vec::new();
         };
 
-        // `cfg` evaluates the conditions of tables such as `[target.'cfg(unix)'.dependencies]`.
+        // Tables such as `[target.'cfg(unix)'.dependencies]` have conditions.
         let debug_assertions = true;
         let cfg = Cfg::new(triple, &[], debug_assertions).with_options(options);
 
@@ -63,15 +63,13 @@ impl StudentManifest {
             }
         }
 
-        // `enabled` has everything that the default features turn on, including optional
-        // dependencies.
-        let enabled = parsed.enabled_by_default();
+        let enabled_by_default = parsed.enabled_by_default();
         let mut active = Vec::new();
         for (table_keys, table) in tables {
             for (key, entry) in table {
                 // Skip a key that is not a valid crate name, and an optional dependency that no
                 // default feature enables.
-                if !is_crate_name(key) || !is_linked(key, entry, &enabled) {
+                if !is_crate_name(key) || !is_linked(key, entry, &enabled_by_default) {
                     continue;
                 }
 
@@ -79,7 +77,7 @@ impl StudentManifest {
                     name: key.replace('-', "_"),
                     package: entry.package().unwrap_or(key).replace('-', "_"),
                     entry,
-                    features: requested_features(key, entry, &enabled),
+                    features: requested_features(key, entry, &enabled_by_default),
                     keys: [table_keys.as_slice(), &[key]].concat(),
                 });
                 // The manifest is untrusted, so the length of the list is limited.

@@ -23,9 +23,8 @@ pub(super) fn compare(old: &Course, new: &Course, id: &ExerciseId) -> Vec<String
     // Reading the old checks fails if the reference was edited after its tests were listed. The
     // lists of new and removed tests are then left out.
     if let Ok(old_checks) = read_checks(old, id) {
-        // `missing_from(a, b)` returns the checks of `a` that `b` lacks.
-        let added = missing_from(&new_checks, &old_checks);
-        let gone = missing_from(&old_checks, &new_checks);
+        let added = difference(&new_checks, &old_checks);
+        let gone = difference(&old_checks, &new_checks);
         for (heading, checks) in [("new tests", &added), ("tests that are gone", &gone)] {
             let ids: Vec<String> = checks.iter().map(|check| check.id.to_string()).collect();
             if !ids.is_empty() {
@@ -74,7 +73,7 @@ fn rubric_problems(course: &Course, id: &ExerciseId, checks: &[CheckInfo]) -> Ve
 }
 
 /// Returns the `checks` whose IDs do not occur among the `others`.
-fn missing_from(checks: &[CheckInfo], others: &[CheckInfo]) -> Vec<CheckInfo> {
+fn difference(checks: &[CheckInfo], others: &[CheckInfo]) -> Vec<CheckInfo> {
     let is_missing = |check: &&CheckInfo| others.iter().all(|other| other.id != check.id);
     checks.iter().filter(is_missing).cloned().collect()
 }

@@ -75,8 +75,7 @@ fn merge_table(
             continue;
         }
 
-        // A subtable is merged key by key. `convert` succeeds if each side has a table here, or
-        // nothing.
+        // A subtable is merged key by key, if each side has a table here or nothing.
         if let Some(subtables) = values.convert(Value::as_table) {
             if !output.contains_key(key) {
                 output.insert(key, toml_edit::table());

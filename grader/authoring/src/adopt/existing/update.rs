@@ -117,28 +117,26 @@ impl Update {
         new_course: &Course,
         backups: &str,
     ) -> Result<String, AdoptError> {
-        // `merged` is the result of merging the newly adopted files with the course's files.
-        // `is_known` says whether the course had the exercise before.
         let merged = &self.exercises[id];
-        let is_known = self.existing.exercises.contains_key(id);
+        let was_in_course = self.existing.exercises.contains_key(id);
         let changed_settings = describe_changed_settings(id, merged)?;
         let has_changed = !merged.changed_paths().is_empty() || !changed_settings.is_empty();
 
         // List the files, the changed settings, the settings in which the instructor's value won,
         // and the new and removed tests.
-        let mut lines = describe_files(id, merged, backups, is_known);
+        let mut lines = describe_files(id, merged, backups, was_in_course);
         lines.extend(changed_settings);
         lines.extend(describe_kept_settings(id, merged)?);
-        if is_known {
+        if was_in_course {
             lines.extend(checks::compare(old_course, new_course, id));
         }
         if has_changed && new_course.has_judge(id) {
             lines.push("kept its hidden checks and budgets; `verify` tries them".to_owned());
         }
 
-        let mut report = if is_known && has_changed {
+        let mut report = if was_in_course && has_changed {
             format!("updated {id}\n")
-        } else if is_known {
+        } else if was_in_course {
             format!("{id} is unchanged\n")
         } else if lines.is_empty() {
             String::new()
@@ -159,8 +157,6 @@ impl Update {
         let mut changed = self.shared.clone();
         let mut removed = BTreeSet::new();
 
-        // `merged.old` holds the files that the course has now, and `merged.files` the files that
-        // it is to have.
         for merged in self.exercises.values() {
             for (path, bytes) in &merged.old {
                 if merged.outcomes.get(path) == Some(&Outcome::Replaced) {
@@ -197,13 +193,16 @@ fn free_backup_folder(root: &Path) -> String {
 
 /// Returns a line for each file that differed between the course and the newly adopted exercise
 /// `id`. The line says what the merge did with the file. `backups` is the folder with the copies of
-/// replaced files. `is_known` tells whether the course had the exercise before; if not, the added
-/// files are not listed.
-fn describe_files(id: &ExerciseId, merged: &Merged, backups: &str, is_known: bool) -> Vec<String> {
+/// replaced files. `was_in_course` tells whether the course had the exercise before; if not, the
+/// added files are not listed.
+fn describe_files(
+    id: &ExerciseId,
+    merged: &Merged,
+    backups: &str,
+    was_in_course: bool,
+) -> Vec<String> {
     let mut lines = Vec::new();
     for (path, outcome) in &merged.outcomes {
-        // `old` holds the course's files before the merge, and `adopted` the files that this
-        // adoption made from the crates.
         let existed = merged.old.contains_key(path);
         let is_adopted = merged.adopted.contains_key(path);
         let verb = match (existed, is_adopted) {
@@ -215,10 +214,8 @@ fn describe_files(id: &ExerciseId, merged: &Merged, backups: &str, is_known: boo
         // generates them. Keeping such a file is not worth a line.
         let is_written_by_hand = !is_adopted && path.starts_with(&format!("exercises/{id}/"));
 
-        // With `Updated` and `Replaced`, the newly adopted file has won. With the other outcomes,
-        // the course's file has won.
         lines.push(match outcome {
-            Outcome::Updated if !existed && !is_known => continue,
+            Outcome::Updated if !existed && !was_in_course => continue,
             Outcome::Updated => format!("{verb} `{path}`"),
             Outcome::Replaced => format!(
                 "{verb} `{path}`; you may have edited it, so its old text is in `{backups}/{path}`"

@@ -41,8 +41,6 @@ pub(super) fn for_reference(
             continue;
         }
 
-        // `key` is the dependency's name in the manifest, and `entry` the TOML table with its
-        // settings.
         let key = dependency.rename.as_ref().unwrap_or(&dependency.name);
         let Some(mut entry) = find_entry(manifest, key) else {
             continue;

@@ -74,7 +74,7 @@ impl Program {
             }
         }
 
-        let mode = BuildMode::Clean(&Scope::Unmeasured);
+        let mode = BuildMode::Clean(&Scope::WithoutBudgets);
         let build = match stage.build(versions.sources(), mode).await? {
             Ok(build) => build,
             Err(failure) => return Ok(Err(failure)),

@@ -28,7 +28,7 @@ fn parse_folder(entry: &str) -> Found {
 
 /// Parses the name of a student's archive: `ada.tar.gz` is an upload of the author `ada`.
 fn parse_archive(entry: &str) -> Option<Found> {
-    let mut upload = new_upload(entry, archive::stem(entry)?, "");
+    let mut upload = new_upload(entry, archive::strip_archive_extension(entry)?, "");
     upload.parts.push(new_part(entry, entry));
     Some(upload)
 }

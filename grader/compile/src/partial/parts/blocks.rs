@@ -90,8 +90,8 @@ impl Block {
         }
 
         // An error in the code that these two macros generate points to the whole call, and not to
-        // one item. Such a call may therefore have to be split into several calls. `divider` is the
-        // text to insert between two items, such as `} proptest! {`. Other macros need none.
+        // one item. Such a call may therefore have to be split, by inserting `} proptest! {` or the
+        // like.
         let divider = match name.as_str() {
             "proptest" | "quickcheck" => divider(call, settings, text),
             _ => String::new(),

@@ -163,8 +163,6 @@ impl Reader<'_> {
                 let method_index =
                     self.add_function(&method.sig, Some(&method.block), bytes(method));
 
-                // `make_method` makes the function a child of the block, named
-                // `method_prefix::name`.
                 self.make_method(method_index, impl_index, &method_prefix);
             } else {
                 self.add_child(Kind::Member, "", bytes(member), impl_index);

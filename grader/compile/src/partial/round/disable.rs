@@ -19,7 +19,7 @@ impl Round<'_> {
     /// removed.
     pub(super) fn disable(&mut self, index: usize, fault: Fault, loss: &Loss) -> bool {
         // This round already removes the part or its parent, which fixes the error.
-        if self.is_gone(index) {
+        if self.is_it_or_parent_removed(index) {
             return true;
         }
 
@@ -34,10 +34,9 @@ impl Round<'_> {
                 true
             }
             Kind::Member => self.disable_parent(index, loss),
-            // A required struct or enum (`Data`) gets `()` as the type of every field.
             Kind::Data if part.is_required => self.blank_fields(index, loss),
-            // Removing an input (`Case`) of a parameterized test would renumber the inputs after
-            // it, so it is replaced with a renamed copy of another input.
+            // Removing an input of a parameterized test would renumber the inputs after it, so it
+            // is replaced with a renamed copy of another input.
             Kind::Case(_) => {
                 self.record(index, Action::Replace, loss);
                 true
@@ -108,7 +107,7 @@ impl Round<'_> {
         else {
             return false;
         };
-        *stub != Stub::Impossible && !Stub::is_stub(self.source(body), &self.editor.stub)
+        *stub != Stub::Impossible && !Stub::is_stub(self.source(body), &self.editor.stub_function)
     }
 
     /// Disables the field `index` by changing its type, at the bytes `ty`, to `()`. Disables the

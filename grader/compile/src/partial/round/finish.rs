@@ -44,18 +44,15 @@ impl Round<'_> {
             patches.push(self.erase(initializer));
         }
 
-        // A *division* expands a macro call, or splits it into one call for each item, so that the
-        // items can be disabled separately. A call that is removed anyway (`is_gone`) needs no
-        // division.
+        // Expand or split macro calls, so that their items can be disabled separately.
         for (&index, division) in &self.divisions {
-            if !self.is_gone(index) {
+            if !self.is_it_or_parent_removed(index) {
                 patches.extend(self.division_patches(index, division));
             }
         }
 
-        // Replace or remove each disabled part. `Driver` is the struct that holds the state of the
-        // exercise's driver. A disabled field of that struct gets the type `()`, so the field's
-        // initializers must change too.
+        // Replace or remove each disabled part. A disabled field of the driver gets the type `()`,
+        // so the field's initializers must change too.
         let mut disabled_parts = Vec::new();
         for (&index, edit) in &self.edits {
             let part = &self.outline.parts[index];
@@ -90,9 +87,9 @@ impl Round<'_> {
             return self.erase(&part.whole);
         }
 
-        let stub_function = &self.editor.stub;
+        let stub_function = &self.editor.stub_function;
         match &part.kind {
-            // The body becomes a call of `stub_function`, which reports the reason at run time.
+            // The new body reports the reason at run time.
             Kind::Function {
                 body: Some(body),
                 stub,

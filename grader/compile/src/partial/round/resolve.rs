@@ -38,7 +38,7 @@ const EMPTY_VALUES: [&str; 6] = [
 impl Round<'_> {
     /// Disables the imports, items, methods and fields of the checks that the compiler error `hit`
     /// points to. Returns `false` if none of them can be disabled.
-    pub(crate) fn resolve(&mut self, hit: &Hit<'_>) -> bool {
+    pub(crate) fn try_plan_edit(&mut self, hit: &Hit<'_>) -> bool {
         if self.editor.role == Role::Tests && DUPLICATE.contains(&hit.message.code.as_str()) {
             self.record_first_loss(&Loss::of(hit.message));
             return false;
@@ -109,10 +109,8 @@ impl Round<'_> {
 
         // If the submission's `Node` has no field `parent`, it is enough to delete `parent: None`
         // from `Node { value: 1, parent: None }`. This is done only for empty values, such as
-        // `None` or `vec![]`.
-        //
-        // It is not done in tests, unless the exercise sets `tests.optional_fields`. Their role is
-        // then `LenientTests` instead of `Tests`.
+        // `None` or `vec![]`. It is not done in tests, unless the exercise sets
+        // `tests.optional_fields`.
         let allows_missing_fields = self.editor.role != Role::Tests;
         if is_in_body
             && allows_missing_fields
@@ -123,8 +121,7 @@ impl Round<'_> {
             return true;
         }
 
-        // `loss` is the reason to show the student. If an earlier edit caused this error, it is the
-        // error behind that edit.
+        // If an earlier edit caused this error, the student is shown the error behind that edit.
         let loss = self.cause(part, place, hit.message);
         self.record_first_loss(&loss);
 

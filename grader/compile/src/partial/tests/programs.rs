@@ -66,7 +66,7 @@ fn build(folder: &Path, edition: &str, files: &[(&str, &str)]) -> Losses {
         folder: "tests",
         files: &sources,
         entry: Some("it.rs"),
-        stub: "::demo::unavailable",
+        stub_function: "::demo::unavailable",
         role: Role::Tests,
     });
 

@@ -19,7 +19,7 @@ pub(super) fn list_calls<'a>(
     operations: impl IntoIterator<Item = &'a OperationCode>,
     resolve: Resolve<'_>,
 ) -> BTreeSet<String> {
-    let mut code = check.first.clone();
+    let mut code = check.first_step.clone();
     for operation in operations {
         code.extend(operation.code.clone());
     }
@@ -28,34 +28,21 @@ pub(super) fn list_calls<'a>(
 
 /// Returns the reduced checks of `check` for `budget`. There are none if the budget measures all of
 /// the check's operations, or none of them.
-pub(super) fn derive(
+pub(super) fn list_for_budget(
     check: &CheckCode,
     budget: &CheckInfo,
     resolve: Resolve<'_>,
 ) -> Vec<ReducedCheck> {
-    let constructor_calls = resolve(check.first.clone());
+    let constructor_calls = resolve(check.first_step.clone());
     let is_measured = |operation: &&OperationCode| {
         let calls = list_calls(check, [*operation], resolve);
-        (&calls - &constructor_calls).is_subset(&budget.calls)
+        let own_calls = &calls - &constructor_calls;
+        own_calls.is_subset(&budget.calls)
     };
-    let (measured, others): (Vec<_>, Vec<_>) = check.operations.iter().partition(is_measured);
+    let (measured, unmeasured): (Vec<_>, Vec<_>) = check.operations.iter().partition(is_measured);
 
-    let Some(shows) = measured.iter().map(|operation| operation.shows).max() else {
-        return Vec::new();
-    };
-
-    let mut selections = Vec::new();
-    if shows > Shows::Nothing {
-        selections.push(measured.clone());
-    }
-
-    // A stub that stores nothing may get `push` and `len` right. Only another operation, such as
-    // `pop`, then shows whether `push` works.
-    if shows < Shows::Contents {
-        for other in others.iter().filter(|other| other.shows > shows) {
-            selections.push([measured.as_slice(), &[*other]].concat());
-        }
-    }
+    // With all its operations, the check would not be reduced.
+    let mut selections = select_operations(&measured, &unmeasured);
     selections.retain(|selection| selection.len() < check.operations.len());
 
     let mut reduced_checks = Vec::new();
@@ -71,4 +58,30 @@ pub(super) fn derive(
         }
     }
     reduced_checks
+}
+
+/// Returns the sets of operations whose results can show whether the `measured` operations work.
+/// Each set has all measured operations, and at most one of the `unmeasured` operations.
+fn select_operations<'a>(
+    measured: &[&'a OperationCode],
+    unmeasured: &[&'a OperationCode],
+) -> Vec<Vec<&'a OperationCode>> {
+    let Some(shown_by_measured) = measured.iter().map(|operation| operation.shows).max() else {
+        return Vec::new();
+    };
+
+    let mut selections = Vec::new();
+    if shown_by_measured != Shows::Nothing {
+        selections.push(measured.to_vec());
+    }
+
+    // A stub that stores nothing may get `push` and `len` right. Only another operation, such as
+    // `pop`, then shows whether `push` works.
+    for &observer in unmeasured {
+        let shows_more = observer.shows > shown_by_measured;
+        if shows_more {
+            selections.push([measured, &[observer]].concat());
+        }
+    }
+    selections
 }

@@ -50,7 +50,6 @@ pub(super) fn read(
             continue;
         }
 
-        // The second argument of `read_part` is the list's key in course.toml, for error messages.
         // Without a list, the assignment counts every check.
         let part = match assignment.tests.get(id) {
             Some(entries) => reader.read_part(entries, &format!("assignment.{index}.tests.{id}")),

@@ -72,7 +72,7 @@ impl Step {
 
     /// Returns whether the step returns `()`, or only the object that stays in the runner.
     pub(in crate::checks) fn returns_nothing(&self) -> bool {
-        match self.result.referent() {
+        match self.result.without_references() {
             Shape::Tuple(elements) => elements.is_empty(),
             other => matches!(other, Shape::Object),
         }

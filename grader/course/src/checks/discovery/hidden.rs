@@ -55,7 +55,6 @@ pub fn hidden_checks(
 
     let mut collector = Collector::default();
 
-    // `Reach::Searched` says that `judge::main!` looks for checks in this file.
     collector.add_file(file, text, &root, Reach::Searched);
     collector.add_modules(file, &root, modules);
     if !collector.problems.is_empty() {

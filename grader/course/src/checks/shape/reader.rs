@@ -61,7 +61,7 @@ pub(super) fn read(
         declarations,
         errors,
         object,
-        enclosing: Vec::new(),
+        enclosing_types: Vec::new(),
     };
     reader.read(ty)
 }
@@ -72,7 +72,7 @@ struct Reader<'a> {
     errors: Errors,
     object: Option<&'a Type>,
     /// The names of the declarations that contain the current type, the outermost first.
-    enclosing: Vec<String>,
+    enclosing_types: Vec<String>,
 }
 
 impl<'a> Reader<'a> {
@@ -113,7 +113,7 @@ impl<'a> Reader<'a> {
         };
 
         // Inside a declaration, `Self` means the declared type.
-        let is_in_signature = self.enclosing.is_empty();
+        let is_in_signature = self.enclosing_types.is_empty();
         let is_self = last_segment(ty).is_some_and(|segment| segment.ident == "Self");
         is_in_signature && (is_self || is_same_type(object, ty))
     }
@@ -131,10 +131,10 @@ impl<'a> Reader<'a> {
             ("String", []) => Shape::String,
             ("str", []) => Shape::Str,
             (integer, []) if INTEGERS.contains(&integer) => Shape::Integer(name),
-            ("Box", [inner]) => Shape::Pointer("std::boxed::Box", self.read_boxed(inner)?),
-            ("Rc", [inner]) => Shape::Pointer("std::rc::Rc", self.read_boxed(inner)?),
-            ("Arc", [inner]) => Shape::Pointer("std::sync::Arc", self.read_boxed(inner)?),
-            ("Cow", [inner]) => Shape::Pointer("std::borrow::Cow", self.read_boxed(inner)?),
+            ("Box", [inner]) => Shape::SmartPointer("std::boxed::Box", self.read_boxed(inner)?),
+            ("Rc", [inner]) => Shape::SmartPointer("std::rc::Rc", self.read_boxed(inner)?),
+            ("Arc", [inner]) => Shape::SmartPointer("std::sync::Arc", self.read_boxed(inner)?),
+            ("Cow", [inner]) => Shape::SmartPointer("std::borrow::Cow", self.read_boxed(inner)?),
             ("Vec", [item]) => Shape::List(List::Vec, self.read_boxed(item)?),
             ("VecDeque" | "LinkedList", [item]) => {
                 Shape::List(List::Other(name), self.read_boxed(item)?)
@@ -144,8 +144,7 @@ impl<'a> Reader<'a> {
                 Shape::Map(name, self.read_boxed(key)?, self.read_boxed(value)?)
             }
             ("Option", [inner]) => Shape::Option(self.read_boxed(inner)?),
-            // `rest` is empty for an alias such as `io::Result<T>`. A check's option `errors`
-            // decides how much of the error's type is kept.
+            // An alias such as `io::Result<T>` names no error type.
             ("Result", [value, rest @ ..]) => {
                 let error = self.read_error(rest.first().copied())?;
                 Shape::Result(self.read_boxed(value)?, Box::new(error))
@@ -212,9 +211,7 @@ impl<'a> Reader<'a> {
     ) -> Result<Shape, Unsupported> {
         let name = last_segment(ty).ok_or(Unsupported::Kind)?.ident.to_string();
 
-        // `enclosing` has the names of the declarations that are being read, so a name that occurs
-        // again belongs to a recursive type.
-        if self.enclosing.contains(&name) {
+        if self.enclosing_types.contains(&name) {
             return Err(Unsupported::Recursive(name));
         }
 
@@ -223,7 +220,7 @@ impl<'a> Reader<'a> {
         // another declaration, its path there may be invalid in generated code, so use the path of
         // the type's own declaration.
         let path = match ty {
-            Type::Path(named) if self.enclosing.is_empty() => path_text(&named.path),
+            Type::Path(named) if self.enclosing_types.is_empty() => path_text(&named.path),
             _ => declaration.path.clone(),
         };
         let with_variants = |variants| Data {
@@ -232,13 +229,13 @@ impl<'a> Reader<'a> {
             variants,
         };
 
-        self.enclosing.push(name.clone());
+        self.enclosing_types.push(name.clone());
         let shape = match &declaration.item {
             Item::Type(alias) => self.read(&alias.ty)?,
             Item::Enum(item) if with_fields => {
                 Shape::Data(with_variants(self.read_variants(item)?))
             }
-            Item::Enum(item) => Shape::Variant(with_variants(variants_without_fields(item))),
+            Item::Enum(item) => Shape::ErrorVariant(with_variants(variants_without_fields(item))),
             // Generated code can reach the private fields only of a struct in `checks.rs` itself.
             Item::Struct(item)
                 if self.declarations.is_own(&name) || has_only_public_fields(&item.fields) =>
@@ -249,7 +246,7 @@ impl<'a> Reader<'a> {
             }
             _ => return Err(Unsupported::Opaque(name)),
         };
-        self.enclosing.pop();
+        self.enclosing_types.pop();
         Ok(shape)
     }
 

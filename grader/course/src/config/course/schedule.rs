@@ -159,7 +159,6 @@ impl Resolver<'_, '_> {
             source.require_range("late.max_days", days, 0..=MAX_DAYS);
         }
 
-        // `floor` is the smallest percentage of the mark that late work keeps, until `max_days`.
         source.require_range("late.floor", table.floor, 0.0..=100.0);
 
         // Single exercises may have a due date of their own.
@@ -291,7 +290,6 @@ fn validate_assignment(table: &AssignmentTable, path: &str, source: &mut Source<
         );
     }
 
-    // For each exercise, `tests` can list the files or modules whose tests count.
     for (id, entries) in &table.tests {
         let path = format!("{path}.tests.{id}");
         if !table.exercises.contains(id) {

@@ -162,7 +162,7 @@ impl Testing<'_> {
     /// files, and with the files of the case.
     fn prepare_folder(&self, case: &Case, workdir: &Workdir) -> Result<PathBuf, RunError> {
         let suite = &self.context.package.suite;
-        let files = || test_files(&self.tests.admitted, suite.files_for(false));
+        let files = || test_files(&self.tests.admitted, suite.public_files());
         let folder = workdir.scratch_with(RUN_FOLDER, files)?;
 
         for (entry, contents) in case.given_entries() {

@@ -35,10 +35,10 @@ impl Testing<'_> {
             return None;
         }
 
-        let message = units::clean(&error.message, &alias);
+        let message = units::hide_grader_edits(&error.message, &alias);
         Some(Reason {
             location: Some(Location {
-                file: units::clean(&error.file, &alias),
+                file: units::hide_grader_edits(&error.file, &alias),
                 line: error.line,
             }),
             ..Reason::new(msg!("expected-compiles"), message.into())
@@ -49,7 +49,7 @@ impl Testing<'_> {
     /// the test was compiled in.
     pub(super) fn explain_test(&self, execution: &Execution, root: &Path) -> Option<Reason> {
         let alias = harness::alias(self.tests.admitted.sources());
-        let clean = |text: &str| units::clean(text, &alias);
+        let clean = |text: &str| units::hide_grader_edits(text, &alias);
 
         let (message, place) = match execution.fault()? {
             Fault::Panicked { message, place } => (clean(&message), place),
@@ -83,7 +83,7 @@ impl Testing<'_> {
             reason.call = clip(&clean(&read_statement(root, &location)));
 
             location.file = clean(&location.file);
-            let mut published = suite.files_for(false);
+            let mut published = suite.public_files();
             let is_published = published.any(|(path, _)| path == location.file);
             reason.test_location = is_published.then_some(location);
         }

@@ -74,7 +74,7 @@ pub fn charge_uncompiled(package: &Package, programs: &Programs, checks: &mut [C
             } else {
                 // Remove the generated name of the grader's test harness from the message.
                 let harness_name = harness::alias(tests.admitted.sources());
-                let error = units::clean(&error, &harness_name);
+                let error = units::hide_grader_edits(&error, &harness_name);
                 format!(
                     "`cargo test` fails, because code outside the tests does not compile: {error}"
                 )

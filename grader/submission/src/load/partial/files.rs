@@ -37,7 +37,7 @@ pub(super) struct File {
     pub(super) surroundings: Vec<String>,
     /// Whether the upload is laid out like the Cargo package, so that `path` is the file's whole
     /// path in the crate.
-    pub(super) has_full_path: bool,
+    pub(super) is_at_crate_path: bool,
     /// The bytes of the file, or the reason why they were not read.
     pub(super) contents: Result<Vec<u8>, Message>,
 }
@@ -65,12 +65,10 @@ pub(super) fn read(
     let mut files = Vec::new();
     let mut loaded_bytes = 0;
     for listed in list_by_importance(upload, exercise, limits)? {
-        // `path` is relative to `folder`. `has_full_path` says whether it is also the file's whole
-        // path in the crate.
         let Listed {
             folder,
             path,
-            has_full_path,
+            is_at_crate_path,
         } = listed;
 
         let is_limit_reached = files.len() >= limits.files || loaded_bytes >= limits.total_bytes;
@@ -88,7 +86,7 @@ pub(super) fn read(
             // The names of the enclosing folders later help to find the file's path in the crate.
             surroundings: surroundings(folder, upload.name),
             path,
-            has_full_path,
+            is_at_crate_path,
             contents,
         });
     }
@@ -105,7 +103,7 @@ struct Listed<'a> {
     /// The path of the file below `folder`.
     path: String,
     /// Whether `path` is the file's whole path in the crate.
-    has_full_path: bool,
+    is_at_crate_path: bool,
 }
 
 /// Lists the files of `upload` in the order in which to read them, in case there are too many. The
@@ -119,14 +117,13 @@ fn list_by_importance<'a>(
     for &folder in upload.folders {
         let paths = list(&folder.path, limits)?;
         // A folder is laid out like the crate if it has a file at the exact path of a starter's
-        // source, such as `src/lib.rs`. `has_full_path` then says that each path in the folder is
-        // also the file's path in the crate.
-        let has_full_path = paths.iter().any(|path| is_known_source(path, exercise));
+        // source, such as `src/lib.rs`.
+        let is_at_crate_path = paths.iter().any(|path| is_known_source(path, exercise));
         for path in paths {
             listed.push(Listed {
                 folder,
                 path,
-                has_full_path,
+                is_at_crate_path,
             });
         }
     }
@@ -159,7 +156,7 @@ fn is_known_source(path: &str, exercise: &Exercise) -> bool {
 /// without it.
 fn remove_download_numbers(files: &mut [File]) {
     let names: BTreeSet<String> = files.iter().map(|file| file.name.clone()).collect();
-    for file in files.iter_mut().filter(|file| !file.has_full_path) {
+    for file in files.iter_mut().filter(|file| !file.is_at_crate_path) {
         let is_alone = without_number(&file.name).is_some_and(|name| !names.contains(&name));
         if is_alone && let Some(path) = without_number(&file.path) {
             file.path = path;
@@ -205,12 +202,11 @@ fn list(folder: &Path, limits: &LoadLimits) -> Result<Vec<String>, LoadError> {
     for result in walk.into_iter().filter_entry(is_listed).take(MAX_ENTRIES) {
         let entry = match result {
             Ok(entry) => entry,
-            // A directory entry that cannot be listed is skipped. `blame_upload` fails if the cause
-            // is the host and not the upload.
+            // A directory entry that cannot be listed is skipped, unless the host is the cause.
             Err(error) => {
                 let path = error.path().unwrap_or(folder).to_owned();
                 if let Some(source) = error.into_io_error() {
-                    blame_upload(path, source)?;
+                    explain_unless_host_fault(path, source)?;
                 }
                 continue;
             }
@@ -251,13 +247,13 @@ fn read_file(
     match read_inside(&canonical, path, limits.file_bytes) {
         Ok(bytes) => Ok(Ok(bytes)),
         Err(FileError::Refused(reason)) => Ok(Err(reason)),
-        Err(FileError::Io(source)) => blame_upload(folder.join(path), source).map(Err),
+        Err(FileError::Io(source)) => explain_unless_host_fault(folder.join(path), source).map(Err),
     }
 }
 
 /// Returns the reason to give the student for the error `source` in reading `path`. Fails if the
 /// host is to blame for the error.
-fn blame_upload(path: PathBuf, source: io::Error) -> Result<Message, LoadError> {
+fn explain_unless_host_fault(path: PathBuf, source: io::Error) -> Result<Message, LoadError> {
     if is_host_fault(&source) {
         return Err(LoadError::Read { path, source });
     }

@@ -68,29 +68,27 @@ fn choose(file: &File, files: &[File], paths: &BTreeSet<String>, exercise: &Exer
     // A path fits if it ends with the uploaded path: `iter.rs` fits `src/list/iter.rs`.
     let mut candidates: Vec<&String> = paths.iter().filter(|path| fits(file, path)).collect();
 
-    // Whether `file` is an exact copy of the starter's file at a path.
-    let is_unchanged = |path: &str| {
+    let equals_starter_at = |path: &str| {
         let original = starter.files.get(path);
         original.is_some_and(|bytes| file.contents.as_ref() == Ok(bytes))
     };
 
-    // Each `prefer` keeps only the candidates with the best score, so earlier rules take
-    // precedence. A file that fits both a source file and a test or an example is taken for the
-    // source file, unless it is an exact copy of the test or example.
-    prefer(&mut candidates, |path| {
-        is_unchanged(path) && is_outside_build(path, exercise)
+    // Earlier rules take precedence. A file that fits both a source file and a test or an example
+    // is taken for the source file, unless it is an exact copy of the test or example.
+    retain_best(&mut candidates, |path| {
+        equals_starter_at(path) && is_outside_build(path, exercise)
     });
-    prefer(&mut candidates, |path| !is_outside_build(path, exercise));
+    retain_best(&mut candidates, |path| !is_outside_build(path, exercise));
 
     // Then prefer, in this order: the path that keeps the file next to an uploaded crate root, the
     // path whose folders are named in the upload (`week2` in `ada_week2.zip`), the path whose
     // starter file is identical, and a path in a folder that the assignment is about.
-    prefer(&mut candidates, |path| {
+    retain_best(&mut candidates, |path| {
         is_beside_root(file, files, path, exercise)
     });
-    prefer(&mut candidates, |path| count_named_folders(file, path));
-    prefer(&mut candidates, is_unchanged);
-    prefer(&mut candidates, |path| {
+    retain_best(&mut candidates, |path| count_named_folders(file, path));
+    retain_best(&mut candidates, equals_starter_at);
+    retain_best(&mut candidates, |path| {
         let folder = parent(path).trim_end_matches('/');
         starter.assigned_folders.contains(folder)
     });
@@ -100,21 +98,21 @@ fn choose(file: &File, files: &[File], paths: &BTreeSet<String>, exercise: &Exer
         [path] => Place::At((*path).clone()),
         // If the file equals several files of the starter, the choice among them makes no
         // difference.
-        [path, ..] if is_unchanged(path) => Place::At((*path).clone()),
+        [path, ..] if equals_starter_at(path) => Place::At((*path).clone()),
         _ => Place::AnyOf(candidates.into_iter().cloned().collect()),
     }
 }
 
 /// Keeps only the `candidates` with the highest `score`. For a score of type `bool`, `true` is
 /// higher.
-fn prefer<S: Ord>(candidates: &mut Vec<&String>, score: impl Fn(&str) -> S) {
+fn retain_best<S: Ord>(candidates: &mut Vec<&String>, score: impl Fn(&str) -> S) {
     let best = candidates.iter().map(|path| score(path)).max();
     candidates.retain(|path| Some(score(path)) == best);
 }
 
 /// Returns whether the uploaded `file` could be the file at `path` in the crate.
 fn fits(file: &File, path: &str) -> bool {
-    if file.has_full_path {
+    if file.is_at_crate_path {
         return file.path == path;
     }
     folders_before(file, path).is_some()
@@ -226,8 +224,7 @@ fn missing_modules(files: &[File], places: &[Place], exercise: &Exercise) -> Vec
     for root in roots {
         for module in modules::read(&code, root, &cfg) {
             for item in &module.items {
-                // `missing_files` holds `name.rs` and `name/mod.rs` if the module's file does not
-                // exist. Choose the form that the upload suggests.
+                // Of `name.rs` and `name/mod.rs`, choose the form that the upload suggests.
                 missing.extend(choose_module_file(&item.missing_files, files).cloned());
             }
         }
