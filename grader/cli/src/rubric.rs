@@ -161,8 +161,6 @@ fn describe(package: &Package) -> String {
     for criterion in rubric.criteria() {
         let points = criterion.possible().number();
 
-        // `base` gives the wording for instructors, which is in English if the title has an English
-        // version.
         let title = criterion.title.default_wording();
         text += &format!("{points:7.2}  {title} ({})\n", tags(criterion).join(", "));
 

@@ -120,7 +120,6 @@ impl ExerciseStats {
 
         let mut failed = Vec::new();
 
-        // `decided` leaves out inconclusive checks, and `earns` is true only for a pass.
         for check in decided(exercise) {
             let position = self.find_or_add(check);
             let passed = check.verdict.is_pass();
