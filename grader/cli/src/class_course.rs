@@ -32,7 +32,6 @@ pub(super) fn recall<P: AsRef<Path>>(dirs: &[P], common: &Common) -> Result<Comm
     for dir in dirs {
         let dir = dir.as_ref();
 
-        // A `CourseLink` is the class's record of where its course is.
         if let Some(link) = CourseLink::read(dir)? {
             class_by_course.insert(link.find_course(dir)?, dir);
         }
@@ -57,9 +56,8 @@ pub(super) fn recall<P: AsRef<Path>>(dirs: &[P], common: &Common) -> Result<Comm
 
     current_course::warn_if_unused(Some(&course), common);
 
-    // Messages can advise the user to run another command, and may add `--course` to it. A command
-    // on a class needs no such option if the class has stored the paths in use
-    // (`is_stored_in_class`). That is assumed unless the user gave `--rubrics`.
+    // An advised command on a class needs no `--course` if the class has stored the paths in use.
+    // That is assumed unless the user gave `--rubrics`.
     command_line::update_context(|context| {
         context.course = Some(course.clone());
         context.is_stored_in_class = common.rubrics.is_none();

@@ -91,8 +91,7 @@ pub(super) fn run(args: &CohortArgs, common: &Common) -> Result<Exit, CliError> 
     // Without `--course`, use the course that the class was graded with before.
     let common = &class_course::for_grading(&args.output, common)?;
 
-    // Validate the options before any work. `args.engine` says where to grade: on this machine or
-    // with Slurm.
+    // Validate the options before any work.
     args.engine.validate()?;
     let exports = args.exports.open(&args.output)?;
     if args.input.is_none() && Class::open_if_present(&args.output)?.is_none() {
@@ -102,16 +101,14 @@ pub(super) fn run(args: &CohortArgs, common: &Common) -> Result<Exit, CliError> 
         )));
     }
 
-    // Lock the class directory. `update` holds the class with the changes made so far, and
-    // `update.existing()` is `None` if the class is new.
     let mut update = args.class_options.begin(&args.output, common)?;
 
     args.crates.decide(&mut update.class, common)?;
 
-    // A class may have rubrics of its own, which replace those of the course. The empty list stands
-    // for the classes to merge, which only the command `merge` has.
-    let course = update.apply_rubrics(session::course(common)?, &[])?;
-    let catalog = Arc::new(select(args, update.existing(), &course, common)?);
+    // A class may have rubrics of its own, which replace those of the course.
+    let classes_to_merge = [];
+    let course = update.apply_rubrics(session::course(common)?, &classes_to_merge)?;
+    let catalog = Arc::new(select(args, update.existing_class(), &course, common)?);
     let mut grader = set_up_class(args, &mut update, &course, &catalog, common)?;
 
     if let Some(part) = args.partition {
@@ -150,8 +147,7 @@ fn set_up_class(
     catalog: &Arc<Catalog>,
     common: &Common,
 ) -> Result<Grader, CliError> {
-    // This is `None` if the run creates the class.
-    let existing_class = update.existing();
+    let existing_class = update.existing_class();
 
     let has_files = args.input.is_some() || args.roster.is_some();
     if has_files && update.class.state.is_synced() {
@@ -200,7 +196,7 @@ fn set_up_class(
         download = Some(copied.map_err(CohortError::Host)?);
     }
     let has_new_input = download.is_some() || new_roster.is_some();
-    update.class.state.take_in(download, new_roster);
+    update.class.state.add_and_match(download, new_roster);
     if !has_new_input {
         // A Moodle worksheet that is given only to be filled in with grades can still list newer
         // groups (teams), which the class then takes over.
@@ -295,7 +291,6 @@ pub(super) fn merge(args: &MergeArgs, common: &Common) -> Result<Exit, CliError>
     let common = &class_course::recall(&args.parts[..1], common)?;
     let exports = args.exports.open(&args.output)?;
 
-    // Lock the output directory. `update` holds its class with the changes made so far.
     let mut update = args.class_options.begin(&args.output, common)?;
 
     // If no part names an assignment, the class keeps the assignment that it has.

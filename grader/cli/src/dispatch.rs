@@ -19,7 +19,6 @@ use moulinette_model::locale;
 /// Parses the arguments, runs the command, and returns the exit status. `program` has the files
 /// that are built into the executable.
 pub fn main(program: Program) -> ExitCode {
-    // Make the embedded files available to all commands, through `Program::current`.
     program.install();
 
     let matches = args::command().get_matches();

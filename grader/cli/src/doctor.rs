@@ -35,7 +35,6 @@ pub(super) fn run(common: &Common) -> Result<Exit, CliError> {
         text: String::new(),
         can_grade: true,
     };
-    // Each step adds to the text. A check clears `can_grade` if its problem prevents grading.
     diagnosis.check_toolchain(&machine);
     diagnosis.check_build_tools(&machine, &course);
     diagnosis.check_lint_tools(&machine, &course);

@@ -41,7 +41,7 @@ pub(super) struct Exports {
     feedback: bool,
     gradebook: Option<Gradebook>,
     /// The kinds of marks that are normally left out, but that `--export-anyway` asks for.
-    allowed: Vec<Withheld>,
+    exported_anyway: Vec<Withheld>,
 }
 
 impl ExportArgs {
@@ -68,23 +68,22 @@ impl ExportArgs {
             ));
         }
 
-        // `recall` loads the grades that were exported earlier to the file of the given name.
         let mut worksheet = read(self.moodle_worksheet.as_deref(), Worksheet::parse)?;
         if let Some(worksheet) = &mut worksheet {
-            worksheet.recall(dir, WORKSHEET)?;
+            worksheet.load_export_history(dir, WORKSHEET)?;
         }
         let mut gradebook = read(self.canvas_gradebook.as_deref(), |bytes| {
             Gradebook::parse(bytes, self.canvas_column.as_deref())
         })?;
         if let Some(gradebook) = &mut gradebook {
-            gradebook.recall(dir, GRADEBOOK)?;
+            gradebook.load_export_history(dir, GRADEBOOK)?;
         }
 
         Ok(Exports {
             worksheet,
             feedback: self.moodle_feedback,
             gradebook,
-            allowed: self.export_anyway.clone(),
+            exported_anyway: self.export_anyway.clone(),
         })
     }
 }
@@ -116,7 +115,7 @@ impl Exports {
         Review {
             worksheet: self.worksheet.clone(),
             gradebook: self.gradebook.clone(),
-            allowed: self.allowed.clone(),
+            allowed: self.exported_anyway.clone(),
         }
     }
 
@@ -155,17 +154,15 @@ impl Exports {
     ) -> Result<(), CliError> {
         let folder = Folder { dir, common };
 
-        // Some kinds of marks, such as provisional ones, are left out of the exports unless
-        // `--export-anyway` names them. `self.allowed` lists the kinds that the option names.
         match &self.worksheet {
             Some(worksheet) => {
-                folder.write_sheet(WORKSHEET, worksheet.fill(rows, &self.allowed))?
+                folder.write_sheet(WORKSHEET, worksheet.fill(rows, &self.exported_anyway))?
             }
             None => folder.warn_if_stale(WORKSHEET),
         }
         match &self.gradebook {
             Some(gradebook) => {
-                folder.write_sheet(GRADEBOOK, gradebook.fill(rows, &self.allowed))?
+                folder.write_sheet(GRADEBOOK, gradebook.fill(rows, &self.exported_anyway))?
             }
             None => folder.warn_if_stale(GRADEBOOK),
         }
@@ -173,15 +170,23 @@ impl Exports {
         // Warn of students who were graded on older data than the worksheet shows, such as an
         // earlier submission.
         if let Some(worksheet) = &self.worksheet {
-            folder.warn(WORKSHEET, &worksheet.check_times(rows, &self.allowed, zone));
+            folder.warn(
+                WORKSHEET,
+                &worksheet.check_times(rows, &self.exported_anyway, zone),
+            );
         }
 
         match &self.worksheet {
             Some(worksheet) if self.feedback => {
                 let mut zip = Cursor::new(Vec::new());
-                let warnings =
-                    export::write_feedback(rows, report, worksheet, &self.allowed, &mut zip)
-                        .map_err(|error| failed(FEEDBACK, &error))?;
+                let warnings = export::write_feedback(
+                    rows,
+                    report,
+                    worksheet,
+                    &self.exported_anyway,
+                    &mut zip,
+                )
+                .map_err(|error| failed(FEEDBACK, &error))?;
                 folder.write_feedback(zip.get_ref(), &warnings)?;
             }
             _ => folder.warn_if_stale(FEEDBACK),

@@ -91,22 +91,19 @@ pub(super) fn run(args: &GradeArgs, common: &Common) -> Result<Exit, CliError> {
     let mut catalog = selection::catalog(&course, &request.exercises, common)?;
     refuse_folder_of_other_exercise(args, &course)?;
 
-    // Leave out the tests that are not released at the submission time. `unreleased` is a note that
-    // says so, if any tests were left out.
     let time = args.submitted_at.unwrap_or_else(Timestamp::now);
-    let unreleased =
+    let unreleased_note =
         selection::retain_released_tests(&mut catalog, time, &request.exercises, common)?;
     let catalog = Arc::new(catalog);
 
-    // The baseline is the earlier scorecard that `--baseline` compares with. An option such as
-    // `--output` may name the same file, in order to update the baseline. `withhold` takes such
-    // outputs out of `reports`, because they are not always written.
+    // An option such as `--output` may name the file of `--baseline`, in order to update the
+    // baseline. Such outputs are not always written.
     let mut reports = args.output.open(Some(&args.dir), common)?;
     let wants_default_card =
         !args.output.is_chosen() && !reports.replaces(default_card::FILE.as_ref());
     let baseline = args.gate.baseline.as_ref();
     let baseline_outputs = match baseline {
-        Some(baseline) => reports.withhold(baseline)?,
+        Some(baseline) => reports.take_baseline_outputs(baseline)?,
         None => Vec::new(),
     };
 
@@ -115,12 +112,10 @@ pub(super) fn run(args: &GradeArgs, common: &Common) -> Result<Exit, CliError> {
     }
     let mut full_card = grade(args, course, &catalog, &request, common)?;
 
-    // `before_due` is a second scorecard, which students get while the results of hidden checks are
-    // withheld. Both scorecards get the note.
     if let Some(before_due) = &mut full_card.before_due {
-        before_due.notes.extend(unreleased.clone());
+        before_due.notes.extend(unreleased_note.clone());
     }
-    full_card.notes.extend(unreleased);
+    full_card.notes.extend(unreleased_note);
     let mark_or_error = require_mark(&full_card);
 
     // Remove the data that the reader, given by `--audience`, may not see.
@@ -267,8 +262,6 @@ fn grade(
 
     card.gates = args.gate.apply(&card, catalog, common);
 
-    // `before_due` is a second scorecard, which students get while the results of hidden checks
-    // are withheld. The gates are applied to it separately.
     if let Some(before_due) = &mut card.before_due {
         before_due.gates = args.gate.apply(before_due, catalog, common);
     }

@@ -68,10 +68,10 @@ pub(super) fn run(action: &KitAction, common: &Common) -> Result<Exit, CliError>
         }
         KitAction::Status => status(&course, common)?,
         KitAction::Prune => {
-            // An empty list of exercises selects all. Their listings of tests (`tests.lock`) must
-            // be current before the catalog can be read.
-            let (listed_course, _) = selection::with_listings(&course, &[], common)?;
-            let catalog = Catalog::read(&listed_course, &[])?;
+            // The listings of tests (`tests.lock`) must be current before the catalog can be read.
+            let (listed_course, _) =
+                selection::with_listings(&course, selection::ALL_EXERCISES, common)?;
+            let catalog = Catalog::read(&listed_course, selection::ALL_EXERCISES)?;
             let machine = Machine::new(common, SandboxMode::Auto)?;
             prune(&machine, &course, &catalog).map_err(CliError::failed)?
         }

@@ -21,29 +21,32 @@ const CONTEXT_EXTENSION: &str = "arguments";
 /// Stores `card` as the last scorecard, which the commands `explain` and `report` read by default.
 /// A failure to store it does not affect grading.
 pub(super) fn save(card: &Scorecard, common: &Common) {
-    let Ok(Places { usual, spare }) = places(common) else {
+    let Ok(Places {
+        cache_file,
+        spare_file,
+    }) = places(common)
+    else {
         return;
     };
     let json = render(card, Format::Json, &Options::default());
 
     // Store the options of this grading, such as `--course`, beside the scorecard.
-    save_context(&usual.with_extension(CONTEXT_EXTENSION));
+    save_context(&cache_file.with_extension(CONTEXT_EXTENSION));
 
-    // `usual` is in the cache. `spare` is a fallback in the temporary directory. Readers prefer the
-    // spare file, so an old spare file must not remain.
-    let _ = fs::remove_file(&spare);
-    let Err(error) = cache::write_atomically(&usual, json.as_bytes()) else {
+    // Readers prefer the spare file, so an old spare file must not remain.
+    let _ = fs::remove_file(&spare_file);
+    let Err(error) = cache::write_atomically(&cache_file, json.as_bytes()) else {
         return;
     };
 
     // Empty the usual file, so that the previous scorecard is not mistaken for this one. That works
     // even on a full disk.
-    let _ = fs::File::create(&usual);
+    let _ = fs::File::create(&cache_file);
     let reason = error.kind();
-    let warning = match cache::write_atomically(&spare, json.as_bytes()) {
+    let warning = match cache::write_atomically(&spare_file, json.as_bytes()) {
         Ok(()) => format!(
             "cannot write to the cache ({reason}); `explain` will read the scorecard from `{}`",
-            spare.display()
+            spare_file.display()
         ),
         Err(_) => format!(
             "cannot store the scorecard in the cache ({reason}); \
@@ -101,7 +104,10 @@ pub(super) fn resume_context(common: &Common) {
 /// Reads the options of the last grading, which [`save_context`] stored. Returns `None` if the file
 /// is missing, is invalid, or belongs to another user.
 fn read_context(common: &Common) -> Option<Context> {
-    let path = places(common).ok()?.usual.with_extension(CONTEXT_EXTENSION);
+    let path = places(common)
+        .ok()?
+        .cache_file
+        .with_extension(CONTEXT_EXTENSION);
 
     // In a shared cache, another user could plant this file to change the commands that we advise.
     if fs::symlink_metadata(&path).ok()?.uid() != geteuid().as_raw() {
@@ -123,37 +129,40 @@ fn paths_in(context: &mut Context) -> impl Iterator<Item = &mut PathBuf> {
 
 /// Returns the file of the last scorecard.
 pub(super) fn find(common: &Common) -> Result<PathBuf, CliError> {
-    let Places { usual, spare } = places(common)?;
+    let Places {
+        cache_file,
+        spare_file,
+    } = places(common)?;
 
     // Any user can create a file in the temporary directory, so check who owns the spare file.
-    if fs::symlink_metadata(&spare)
+    if fs::symlink_metadata(&spare_file)
         .is_ok_and(|file| file.is_file() && file.uid() == geteuid().as_raw())
     {
-        return Ok(spare);
+        return Ok(spare_file);
     }
 
     // `save` empties the usual file if it could not store the scorecard there.
-    match fs::metadata(&usual) {
+    match fs::metadata(&cache_file) {
         Ok(file) if file.len() == 0 => Err(CliError::Usage(format!(
             "the last scorecard could not be stored in `{}`; \
              free some space and grade again, or write one with `--output` and give that file",
-            usual.display()
+            cache_file.display()
         ))),
-        _ => Ok(usual),
+        _ => Ok(cache_file),
     }
 }
 
 /// Returns the file in the cache that [`save`] replaces.
 pub(super) fn path(common: &Common) -> Result<PathBuf, CliError> {
-    Ok(places(common)?.usual)
+    Ok(places(common)?.cache_file)
 }
 
 /// The files that may hold the last scorecard.
 struct Places {
     /// The file in the cache directory, which is normally used.
-    usual: PathBuf,
+    cache_file: PathBuf,
     /// The file in the temporary directory, used if the cache cannot be written.
-    spare: PathBuf,
+    spare_file: PathBuf,
 }
 
 /// Returns the files for the current user's last scorecard. Their names include the user's ID,
@@ -165,7 +174,7 @@ fn places(common: &Common) -> Result<Places, CliError> {
 
     let spare_name = format!("moulinette.last-scorecard-{user}-{root_digest:.16}.json");
     Ok(Places {
-        usual: root.join(format!("last-scorecard-{user}.json")),
-        spare: env::temp_dir().join(spare_name),
+        cache_file: root.join(format!("last-scorecard-{user}.json")),
+        spare_file: env::temp_dir().join(spare_name),
     })
 }

@@ -80,20 +80,17 @@ pub(super) fn run(action: &NewAction, common: &Common) -> Result<Exit, CliError>
             // the course starts with an example exercise.
             if let Some(solutions) = &crates.solutions {
                 let inputs = Inputs {
-                    // The sources of the `judge` and `runner` crates, which every course needs.
                     runtimes: Program::current().embedded.runtimes,
                     starters: crates.starters.as_deref(),
                     solutions,
                     tests: crates.tests.as_deref(),
                     include_ignored: crates.include_ignored,
                     skip: &crates.skip,
-                    // This is `Some` if the crates are added to a course that exists.
                     course: is_course(dir).then_some(dir),
                 };
                 return adopt(dir, &inputs, common);
             }
 
-            // The path and the default text of the new course's `course.toml`.
             let (path, text) = skeleton::COURSE;
             refuse_existing(dir, [path])?;
 
@@ -140,8 +137,6 @@ fn adopt(root: &Path, inputs: &Inputs<'_>, common: &Common) -> Result<Exit, CliE
     // minutes.
     let is_new_course = inputs.course.is_none();
     if is_new_course {
-        // These are the files and folders that adoption writes. `RECORD` is the file
-        // `adopted.lock`.
         let names = [
             "exercises",
             "reference",
@@ -161,16 +156,14 @@ fn adopt(root: &Path, inputs: &Inputs<'_>, common: &Common) -> Result<Exit, CliE
     }
 
     let mut adoption = Adoption::start(inputs)?;
-    // Each round grades the pending exercises in a temporary course, whose folder is deleted when
-    // `_folder` is dropped. An exercise stays pending if it is to be tried again with other
-    // settings.
+    // Each round grades the pending exercises in a temporary course. An exercise stays pending if
+    // it is to be tried again with other settings.
     while let Some((course, _folder)) = adoption.pending_course()? {
         let grader = session::default_grader(course, common)?;
         session::run_interruptible(&grader, adoption.try_pending(&grader))??;
     }
 
-    // `update` has the files to write into the course. `is_empty` means that no exercise was
-    // adopted. The summary is still printed then, because it says why.
+    // The summary is printed even if nothing was adopted, because the summary says why.
     let (update, summary) = adoption.finish()?;
     if summary.is_empty() {
         output::print(&summary.to_string())?;

@@ -57,7 +57,6 @@ impl Lines {
                 return None;
             }
 
-            // `packages` is the number of Cargo packages to compile.
             Event::KitStarted { exercise, packages } => {
                 (exercise, tr!("kit-started", count = packages))
             }
@@ -76,8 +75,7 @@ impl Lines {
                 cached: true,
             } => (exercise, tr!("graded-from-cache")),
             Event::Graded { exercise, .. } => (exercise, tr!("graded")),
-            // The command `verify` has graded `done` of its `total` mutants, samples and other
-            // crates, which it calls cases. Only every so many get a line.
+            // A line for every case would flood the log.
             Event::Verified {
                 exercise,
                 done,
@@ -167,8 +165,6 @@ impl Observer for Bars {
             Event::Entered { exercise, stage } => self
                 .bar(&exercise)
                 .set_message(tr!(&format!("stage-{stage}"))),
-            // The command `verify` has graded `done` of its `total` mutants, samples and other
-            // crates, which it calls cases.
             Event::Verified {
                 exercise,
                 done,

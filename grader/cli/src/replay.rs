@@ -113,8 +113,6 @@ pub(super) fn run(args: &ReplayArgs, common: &Common) -> Result<Exit, CliError> 
     }
     let grader = create_grader(args, course, card.seed.unwrap_or_default(), common)?;
 
-    // `??` returns if the run is interrupted or the grader fails. The `Result` that remains is an
-    // error if the check never ran, and then says why.
     let replay_or_reason = match loaded {
         LoadOutcome::Received(sources) => {
             let work = Replay::run(&grader, &package, sources, &check, script);

@@ -228,7 +228,10 @@ impl Reports {
 
     /// Removes and returns the output files that would overwrite `baseline`, so that the caller can
     /// decide whether to write them. Fails if such a file is not a JSON scorecard.
-    pub(super) fn withhold(&mut self, baseline: &Baseline) -> Result<Vec<Destination>, CliError> {
+    pub(super) fn take_baseline_outputs(
+        &mut self,
+        baseline: &Baseline,
+    ) -> Result<Vec<Destination>, CliError> {
         let mut withheld = Vec::new();
         for (format, file) in self
             .files
@@ -279,8 +282,7 @@ impl Reports {
 pub(super) fn run(args: &ReportArgs, common: &Common) -> Result<Exit, CliError> {
     let mut card = read_scorecard(args.scorecard.as_deref(), common)?;
 
-    // `before_due` is a second scorecard, which students get while the results of hidden checks are
-    // withheld. Once its date has passed, it is dropped, so that the full results are shown.
+    // Once the date has passed, the full results are shown.
     if let Some(before_due) = &card.before_due
         && let Some(until) = &before_due.withheld_until
         && let Ok(time) = until.parse::<jiff::Timestamp>()

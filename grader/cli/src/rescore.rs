@@ -101,8 +101,7 @@ pub(super) fn run(args: &RescoreArgs, common: &Common) -> Result<Exit, CliError>
 /// Scores the stored results of the class in `dir` again. A synced class is first graded again, if
 /// its checks have changed.
 fn rescore_class(dir: &Path, args: &RescoreArgs, common: &Common) -> Result<Exit, CliError> {
-    // `begin` locks the directory, and creates it if it is missing. The class is opened first, so
-    // that a mistyped path is refused instead.
+    // An update creates a missing directory, so open the class first to refuse a mistyped path.
     let class = Class::open(dir)?;
 
     // Without `--course`, use the course that the class was graded with.
@@ -135,7 +134,6 @@ fn rescore_class(dir: &Path, args: &RescoreArgs, common: &Common) -> Result<Exit
         change.grade(&class, args.grading, common)?;
     }
 
-    // `pending` holds the class with the changes so far, which are recorded only by `finish`.
     let options = &args.update;
     let mut pending = if args.apply {
         options.begin(dir, common)?

@@ -239,10 +239,7 @@ fn tags(criterion: &Criterion) -> Vec<String> {
         tags.push("undisclosed".to_owned());
     }
 
-    // The points that are shown can differ from those in the rubric's file, for two reasons. First,
-    // `factor` scales all criteria so that they add up to 100. Second, a criterion may have a
-    // `cap`, which is unrelated to critical checks. That `cap` limits the criterion's points, so
-    // that a few of its checks may fail without loss.
+    // Scaling to 100 and a criterion's cap make the points differ from those in the rubric's file.
     if criterion.factor != Exact::ONE {
         let written = criterion.cap.unwrap_or(criterion.points);
         tags.push(format!("scaled from {written}"));

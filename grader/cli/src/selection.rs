@@ -13,6 +13,9 @@ use moulinette_model::advise;
 use moulinette_model::ids::{ExerciseId, IdError};
 use moulinette_model::message::Message;
 
+/// The selection that stands for every exercise of the course.
+pub(crate) const ALL_EXERCISES: &[ExerciseId] = &[];
+
 /// The exercises of a command that takes them as arguments. `-e` works too, as in other commands.
 #[derive(Debug, Args)]
 pub struct Named {
@@ -224,8 +227,7 @@ pub(super) fn with_listings(
     let kit = Kit::locate(&cache, &course, &toolchain);
     let mut to_compile = Vec::new();
     for package in stale {
-        // A cached listing is valid only for the same grader code, which `engine_digest`
-        // identifies.
+        // A cached listing is valid only for the same grader code.
         match listing::read_kept(&kit, &course, &package, Program::current().engine_digest) {
             Some(text) => course.insert(Listing::path(&package.exercise.id), text),
             None => to_compile.push(package),

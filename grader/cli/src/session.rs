@@ -84,8 +84,6 @@ pub(super) fn course(common: &Common) -> Result<Course, CliError> {
         )));
     }
 
-    // `embedded` has the files that are built into this program. Its `runtimes` are the sources of
-    // the `judge` and `runner` crates, which every course needs.
     let embedded = Program::current().embedded;
     let course = if let Some(directory) = &common.course {
         Course::read(directory, embedded.runtimes).map_err(CliError::usage)?
@@ -198,7 +196,6 @@ impl Machine {
                 SandboxMode::Off => "off",
             },
             scratch: self.scratch,
-            // `HostSlots` are the job slots that all graders on this host share.
             scheduler: Scheduler::new(jobs.map(usize::from), HostSlots::from_env()),
             observer: progress::observer(common),
         };

@@ -34,7 +34,6 @@ pub(super) fn run(args: &SimilarityArgs, common: &Common) -> Result<Exit, CliErr
         return Err(handout::needs_solutions("similarity"));
     }
 
-    // Compare the class's exercises that the options select. An empty `wanted` stands for all.
     let mut exercises = class.exercises();
     let wanted = selection::exercises(&course, &args.exercises, common)?;
     if let Some(id) = wanted.iter().find(|id| !exercises.contains(id)) {
@@ -43,7 +42,7 @@ pub(super) fn run(args: &SimilarityArgs, common: &Common) -> Result<Exit, CliErr
             "{id} was not graded in `{dir}`; leave it out"
         )));
     }
-    exercises.retain(|id| wanted.is_empty() || wanted.contains(id));
+    exercises.retain(|id| wanted == selection::ALL_EXERCISES || wanted.contains(id));
 
     // The class may have been graded with another course. Fail if the loaded course lacks one of
     // the exercises.

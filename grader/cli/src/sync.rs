@@ -15,9 +15,9 @@ use moulinette_course::catalog::read_rules;
 use moulinette_moodle::{Address, Connection, Sending, Service, Token};
 use moulinette_report::escape;
 
-mod machine;
+mod class_grader;
 
-use machine::Machine;
+use class_grader::ClassGrader;
 
 /// The arguments of `moulinette sync`.
 #[derive(Debug, Args)]
@@ -81,7 +81,7 @@ pub(super) fn run(args: &SyncArgs, common: &Common) -> Result<Exit, CliError> {
         };
     };
 
-    let host = Machine::new(dir, args.grading, common)?;
+    let host = ClassGrader::new(dir, args.grading, common)?;
     let mut service = Service::new(dir, address, token, &host, &log)?;
     service.assignment.clone_from(&common.assignment);
     if let Some(interval) = args.every {

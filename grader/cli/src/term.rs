@@ -68,8 +68,7 @@ pub(super) fn run(args: &TermArgs, common: &Common) -> Result<Exit, CliError> {
         sync_classes(args, common)?;
     }
 
-    // Load the course twice. The classes are opened with `course`, which ignores `--rubrics`. The
-    // rules of the term come from `edited`, which has the files of `--rubrics` applied.
+    // `--rubrics` changes the rules of the term, but not the recorded marks of the classes.
     let without_rubrics = Common {
         rubrics: None,
         ..common.clone()
@@ -92,8 +91,6 @@ pub(super) fn run(args: &TermArgs, common: &Common) -> Result<Exit, CliError> {
     }
     let mut totals = term.totals()?;
 
-    // `attention` lists all that the instructor should look at. Keep the items about marks that are
-    // not final.
     let mut pending = totals.attention.clone();
     pending.retain(|item, _| item.concern == Concern::Pending);
     if !pending.is_empty() && !args.allow_pending {
@@ -114,8 +111,7 @@ pub(super) fn run(args: &TermArgs, common: &Common) -> Result<Exit, CliError> {
         args.output.display()
     )))?;
 
-    // The feedback that a student gets in an export is their statement: the page with their marks
-    // for the term, which `publish` wrote above.
+    // The feedback in an export is the student's statement, which was written above.
     let read_statement = |student: &Student, _readers: &[&Student]| {
         fs_err::read_to_string(args.output.join(student.statement_path()))
     };

@@ -178,7 +178,6 @@ pub(super) fn finish(
     let roster_zone = class.state.roster.as_ref().and_then(Roster::time_zone);
     let zone = roster_zone.as_ref().unwrap_or(&rules.time_zone);
 
-    // `readers` are all the students who get the same report, such as the members of a group.
     let report = |student: &Student, readers: &[&Student]| {
         class.render_stored_report(student, readers, rules)
     };
@@ -228,7 +227,10 @@ fn summary(class: &Class, rows: &[Row<'_>]) -> String {
 /// Returns a line that says how many students have a grade, with their mean mark.
 pub(super) fn count_grades(rows: &[Row<'_>]) -> String {
     // An upload that matches no student has a row too, which must not be counted.
-    let rows: Vec<_> = rows.iter().filter(|row| !row.student.unmatched).collect();
+    let rows: Vec<_> = rows
+        .iter()
+        .filter(|row| !row.student.is_unmatched_author)
+        .collect();
     let marks: Vec<Points> = rows.iter().filter_map(|row| row.mark).collect();
     let automatic_parts: Vec<Points> = rows.iter().filter_map(|row| row.automatic_part).collect();
     let mut text = format!("{} of {} students have a grade", marks.len(), rows.len());

@@ -73,9 +73,8 @@ pub(super) fn run(args: &VerifyArgs, common: &Common) -> Result<Exit, CliError> 
         Some(seeds) => verify_seeds(&grader, &catalog, seeds.into(), &args.patterns)?,
         None => verify_exercises(&grader, &catalog, args, common)?,
     };
-    // Only the whole course can cover all concepts of the syllabus. An empty `selected` stands for
-    // all exercises.
-    if selected.is_empty() && args.seeds.is_none() {
+    // Only the whole course can cover all concepts of the syllabus.
+    if selected == selection::ALL_EXERCISES && args.seeds.is_none() {
         is_valid &= verify_concepts(&catalog)?;
     }
 
@@ -292,8 +291,6 @@ fn summarize(package: &Package, verification: &Verification, selection: Selectio
         }
     }
 
-    // Failing a critical check caps an exercise's points. The `cap_cases` are mutants that test
-    // whether harmful mistakes are capped and harmless ones are not.
     if verification.cap_cases.total > 0 {
         line += &format!(
             "{} keep or violate the invariants as declared, ",
@@ -316,7 +313,6 @@ fn summarize(package: &Package, verification: &Verification, selection: Selectio
         line += &format!("; {ignored_tests} ignored tests are not graded");
     }
 
-    // These are the tests that `tests.skip` in exercise.toml excludes from grading.
     if !package.suite.skipped.is_empty() {
         line += &format!("; {} skipped", package.suite.skipped.len());
     }

@@ -131,8 +131,8 @@ pub(super) fn run(args: &WatchArgs, common: &Common) -> Result<Exit, CliError> {
         output::print("")?;
     }
 
-    // `ended` is `None` if the watch was cancelled. That is a normal end after a signal or a closed
-    // pipe, but not after another failure to print.
+    // A cancelled watch is a normal end after a signal or a closed pipe, but not after another
+    // failure to print.
     match (ended, write_error.get()) {
         (Some(Err(WatchError::Grade(error))), _) => Err(error.into()),
         (Some(Err(error)), _) => Err(CliError::failed(error)),

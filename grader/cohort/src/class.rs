@@ -194,7 +194,7 @@ impl Class {
     /// # Errors
     ///
     /// Fails if the results exist and cannot be read.
-    pub fn record(&self, upload: &Upload) -> Result<Option<Record>, CohortError> {
+    pub fn read_results(&self, upload: &Upload) -> Result<Option<Record>, CohortError> {
         let remedy = Remedy::GradeAgain {
             class: self.dir.clone(),
         };

@@ -12,7 +12,7 @@
 //! | Module | Job | Entry point |
 //! |---|---|---|
 //! | `uploads` | Read a download and a roster, and match them | [`Input`], [`Roster`] |
-//! | [`class`] | Store the uploads, the state and its history | [`ClassState::take_in`] |
+//! | [`class`] | Store the uploads, the state and its history | [`ClassState::add_and_match`] |
 //! | [`grading`] | Grade the new uploads | [`Class::grade`], [`Slurm`] |
 //! | [`decisions`] | Read adjustments and hand marks | [`decisions::marking`] |
 //! | `scoring` | Compute each student's mark | [`Row`] |
@@ -53,7 +53,7 @@ pub use class::rubrics::Rubrics;
 pub use class::state::{ClassState, Outcome, Revision, Settings};
 pub use class::status::Status;
 pub use class::{Class, Record, state_numbers};
-pub use disk::sheet::safe_cell;
+pub use disk::sheet::escape_cell;
 pub use grading::local::{Completion, InvalidPartition, Partition};
 pub use grading::slurm::Slurm;
 pub use outputs::Published;

@@ -75,13 +75,13 @@ pub(super) fn publish<'a>(
     // grade in the LMS.
     add_conflicts_with_lms(class, export, &mut rows)?;
 
-    // Collect the remarks that concern the whole class. `review_selection` looks at which exercises
-    // were submitted at all, to notice that the instructor has forgotten `--assignment`.
     let mut all_notes = notes.to_vec();
-    all_notes.extend(review::review_selection(class, catalog, &submitted));
+    all_notes.extend(review::review_forgotten_assignment(
+        class, catalog, &submitted,
+    ));
 
     // Tell the instructor about each file of theirs that was copied before being replaced.
-    for (file, copy) in &writer.kept {
+    for (file, copy) in &writer.backups {
         all_notes.push(Attention::new(Concern::Ignored, describe_copy(file, copy)));
     }
     let attention = review::list(&scorer, &rows, &all_notes);
@@ -121,7 +121,7 @@ pub(super) fn publish_students(
     page_lacks: usize,
 ) -> Result<bool, CohortError> {
     let old_grades = storage::read(&class.dir.join(GRADES))?.unwrap_or_default();
-    if !Ledger::read(&class.dir).is_ours(GRADES, &storage::digest(&old_grades)) {
+    if !Ledger::read(&class.dir).is_unedited(GRADES, &storage::digest(&old_grades)) {
         return Ok(false);
     }
 

@@ -115,12 +115,9 @@ pub fn write_report(
     let copydetect = Copydetect::locate(scratch.path())?;
     let sources = scratch.path().join("sources");
 
-    // A corpus holds the distinct sources of one exercise. `unread` lists the uploads whose sources
-    // are not stored.
-    let (corpora, unread) = corpus::collect(class, course, options.exercises, &sources)?;
+    let (corpora, uploads_without_sources) =
+        corpus::collect(class, course, options.exercises, &sources)?;
 
-    // Write a page for each of the most similar pairs, at most `options.pairs` per exercise, and
-    // then the front page.
     let new_report = scratch.path().join("new");
     fs::create_dir(&new_report)?;
     let mut results = Vec::new();
@@ -131,7 +128,12 @@ pub fn write_report(
         progress(&compared.summarize());
         results.push(compared);
     }
-    let index = pages::index(&results, &unread, options.pairs, &class.state.time_zone());
+    let index = pages::index(
+        &results,
+        &uploads_without_sources,
+        options.pairs,
+        &class.state.time_zone(),
+    );
     fs::write(new_report.join("index.html"), index)?;
 
     // The earlier report is deleted with the scratch directory.

@@ -25,7 +25,7 @@ mod outputs;
 mod people;
 mod settings;
 
-use assignment::Graded;
+use assignment::GradedAssignment;
 pub(super) use error::TermError;
 use external::ExternalMarks;
 use people::Person;
@@ -43,7 +43,7 @@ pub struct Term {
     /// reports.
     pub language: Language,
     /// The classes, one for each assignment, sorted by due date.
-    assignments: Vec<Graded>,
+    assignments: Vec<GradedAssignment>,
     /// The marks from CSV files, in the order of `course.toml`. A statement lists them after the
     /// assignments.
     external: Vec<ExternalMarks>,
@@ -84,20 +84,17 @@ impl Term {
         let (files, dirs): (Vec<&PathBuf>, Vec<&PathBuf>) =
             paths.iter().partition(|path| external::is_file(path));
 
-        // Each `Graded` is one class with its recorded marks, and stands for one assignment.
         let mut assignments = Vec::new();
         for dir in dirs {
-            assignments.push(Graded::open(dir, course)?);
+            assignments.push(GradedAssignment::open(dir, course)?);
         }
 
-        // Work out the term's rules, on which the classes must agree. `notes` collects the remarks
-        // on the whole term for the attention list.
+        // Work out the term's rules, on which the classes must agree.
         let (rules, mut notes) = settings::resolve(&assignments, edited)?;
         sort_by_due_date(&mut assignments, &rules);
 
         for graded in &mut assignments {
-            // `review` reports edits that the class's marks do not reflect, and unmatched uploads.
-            notes.extend(graded.review()?);
+            notes.extend(graded.review_edits_and_uploads()?);
 
             // Free late days cancel late deductions, so late work may have to be scored again.
             let has_free_days = rules.free_day_limit(&graded.name) > 0;
@@ -187,7 +184,7 @@ impl Term {
                     .to_owned(),
                 weight: self.rules.assignment_weight(&graded.name),
                 source: graded.class.dir.display().to_string(),
-                state: Some(graded.class.state.revision.number),
+                state_number: Some(graded.class.state.revision.number),
             });
         }
         parts.extend(self.external.iter().map(|marks| marks.part.clone()));
@@ -260,10 +257,10 @@ impl Term {
     /// remarks on missing and pending work to `attention`.
     fn recorded_entries(&self, person: &Person, attention: &mut Vec<Attention>) -> Vec<TermEntry> {
         let mut entries = Vec::new();
-        for (graded, &place) in self.assignments.iter().zip(&person.places) {
-            let (mut entry, remark) = graded.entry(place, &self.rules);
+        for (graded, &index_in_class) in self.assignments.iter().zip(&person.index_by_class) {
+            let (mut entry, remark) = graded.entry(index_in_class, &self.rules);
 
-            let may_have_other_identity = person.is_doubtful && place.is_none();
+            let may_have_other_identity = person.is_doubtful && index_in_class.is_none();
             if may_have_other_identity {
                 // The student already has a remark that says so.
                 entry.work = Work::Pending;
@@ -279,8 +276,8 @@ impl Term {
     /// due dates, and updates the marks in `entries`. Each free day cancels the deduction for one
     /// day.
     ///
-    /// `entries`, `scorers` and `person.places` each have an element per assignment. If a mark is
-    /// no longer final once the days are spent, a remark is added to `attention`.
+    /// `entries`, `scorers` and `person.index_by_class` each have an element per assignment. If a
+    /// mark is no longer final once the days are spent, a remark is added to `attention`.
     fn spend_free_days(
         &self,
         person: &Person,
@@ -302,20 +299,17 @@ impl Term {
                 continue;
             };
 
-            // `place` is the student's index in the class of this assignment, which may lack the
-            // student.
-            let Some(place) = person.places[index] else {
+            let Some(index_in_class) = person.index_by_class[index] else {
                 continue;
             };
 
             let work = &mut entries[index].work;
             let graded = &self.assignments[index];
             let available = days_left.min(self.rules.free_day_limit(&graded.name));
-            if let Some(remark) = graded.spend(scorer, place, available, work)? {
+            if let Some(remark) = graded.spend_free_days(scorer, index_in_class, available, work)? {
                 attention.push(remark);
             }
 
-            // `spend` has recorded in `work` how many free days it used.
             days_left -= work.free_days();
         }
         Ok(())
@@ -391,7 +385,7 @@ impl<'a> Totals<'a> {
 
 /// Sorts the assignments by due date, with undated assignments last. Assignments with the same date
 /// are in the order of `course.toml`, or else in the order of their names.
-fn sort_by_due_date(assignments: &mut [Graded], rules: &CourseRules) {
+fn sort_by_due_date(assignments: &mut [GradedAssignment], rules: &CourseRules) {
     assignments.sort_by_cached_key(|graded| {
         let due = graded.due();
         let position_in_rules = rules

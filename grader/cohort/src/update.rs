@@ -38,7 +38,7 @@ pub struct Update {
     /// grades that they already hold.
     export_review: Option<export::Review>,
     /// The state that `class.json` has on disk, or `None` for a new class.
-    saved: Option<ClassState>,
+    saved_state: Option<ClassState>,
     /// The number of the state that is being restored, if this is `history --restore`.
     restored: Option<u32>,
     /// Remarks on this update, for the attention list.
@@ -79,7 +79,7 @@ impl Update {
             class,
             confirmed: false,
             export_review: None,
-            saved,
+            saved_state: saved,
             restored: None,
             notes: Vec::new(),
             changes: Vec::new(),
@@ -90,8 +90,8 @@ impl Update {
     }
 
     /// Returns the class, or `None` if this update creates it.
-    pub fn existing(&self) -> Option<&Class> {
-        self.saved.is_some().then_some(&self.class)
+    pub fn existing_class(&self) -> Option<&Class> {
+        self.saved_state.is_some().then_some(&self.class)
     }
 
     /// Adds a remark of the kind `concern` to the attention list of this update.
@@ -121,7 +121,7 @@ impl Update {
             course.offer_rubric(name, &text, dir.join(APPLIED_RUBRICS).join(name));
         }
         self.apply_rubrics_of_parts(&mut course, parts)?;
-        rubrics.apply_own(&mut course, dir);
+        rubrics.override_course_rubrics(&mut course, dir);
         Ok(course)
     }
 
@@ -130,7 +130,7 @@ impl Update {
     ///
     /// If only limits or weights have changed, the results that they cannot affect stay valid.
     pub fn set_settings(&mut self, settings: Settings) -> Result<(), CohortError> {
-        let saved_seed = self.saved.as_ref().map(|saved| saved.settings.seed);
+        let saved_seed = self.saved_state.as_ref().map(|saved| saved.settings.seed);
         if saved_seed.is_some_and(|seed| seed != settings.seed) {
             let dir = self.class.dir.clone();
             return Err(UpdateError::OtherSeed { dir }.into());
@@ -147,9 +147,9 @@ impl Update {
     /// can continue it. The recorded marks stay as they are until a run finishes.
     pub fn save(&mut self) -> Result<(), CohortError> {
         if self.has_unsaved_changes() {
-            self.class.state.unannounced = Some(self.changes.clone());
+            self.class.state.unannounced_changes = Some(self.changes.clone());
             self.class.write(STATE_FILE, &encode(&self.class.state))?;
-            self.saved = Some(self.class.state.clone());
+            self.saved_state = Some(self.class.state.clone());
         }
         Ok(())
     }
@@ -189,7 +189,7 @@ impl Update {
     }
 
     fn has_unsaved_changes(&self) -> bool {
-        self.saved.as_ref() != Some(&self.class.state)
+        self.saved_state.as_ref() != Some(&self.class.state)
     }
 }
 

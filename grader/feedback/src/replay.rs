@@ -46,7 +46,7 @@ pub struct WrittenTest {
     pub text: String,
     /// The source files of the helper module that the test uses to call the student's library, by
     /// path relative to `tests/`.
-    pub support: BTreeMap<String, String>,
+    pub support_files: BTreeMap<String, String>,
 }
 
 /// The reason why no test was written.
@@ -180,12 +180,10 @@ impl Replay {
             return Ok(Err(NoTest::Unreliable));
         }
 
-        // `root` is the source of the test's own file. `support` has the helper module that the
-        // test uses: copies of the exercise's driver and protocol.
         Ok(Ok(WrittenTest {
             name: format!("replay_{name}"),
-            text: self.test_file(&tests.root),
-            support: tests.support,
+            text: self.test_file(&tests.root_source),
+            support_files: tests.support_files,
         }))
     }
 
@@ -218,7 +216,7 @@ impl Replay {
         needed.retain(|dependency| {
             let path_prefix = format!("{}::", dependency.name.replace('-', "_"));
             tests
-                .support
+                .support_files
                 .values()
                 .any(|text| text.contains(&path_prefix))
         });

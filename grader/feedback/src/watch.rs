@@ -227,8 +227,8 @@ impl<'a> Watch<'a> {
             let package = &self.catalog.packages[&id];
             progress.shown = id.clone();
 
-            // `watched` holds the state that each exercise keeps between runs. A new state starts
-            // from any cached results for the sources as they were when watching began.
+            // A new state starts from any cached results for the sources as they were when watching
+            // began.
             let initial = progress.initial.exercises.get(&id);
             let exercise = progress
                 .watched

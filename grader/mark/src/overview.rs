@@ -44,8 +44,9 @@ pub(crate) fn summarize(marking: &Marking, hides_names: bool) -> Result<Value, C
     let mut decisions: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
     for entry in &entries {
         let has_stage = |stage| entry.criteria.values().any(|it| *it == stage);
-        let lacks_marks =
-            has_stage(Stage::Unmarked) || has_stage(Stage::Outdated) || entry.has_earlier;
+        let lacks_marks = has_stage(Stage::Unmarked)
+            || has_stage(Stage::Outdated)
+            || entry.has_marks_on_other_work;
         if lacks_marks && unexcused.contains(&entry.key) {
             unmarked += 1;
         }

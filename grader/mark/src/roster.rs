@@ -38,7 +38,8 @@ pub(crate) struct Entry {
     pub(crate) alias: String,
     /// The name of the student, or of the team and its members. `None` if names are hidden.
     pub(crate) name: Option<String>,
-    pub(crate) has_earlier: bool,
+    #[serde(rename = "has_earlier")]
+    pub(crate) has_marks_on_other_work: bool,
     pub(crate) criteria: BTreeMap<String, Stage>,
 }
 
@@ -117,13 +118,11 @@ pub(crate) fn list(overview: Vec<Progress>, hides_names: bool) -> Vec<Entry> {
             team => ("Team", format!("{team}: {names}")),
         };
 
-        // The alias, such as "Student 3FA9C1", is shown in place of a hidden name. `has_earlier`
-        // says whether markers have marked work other than the work that counts now.
         entries.push(Entry {
             alias: format!("{kind} {}", key[..ALIAS_DIGITS].to_uppercase()),
             key,
             name: (!hides_names).then(|| escape::line(&name)),
-            has_earlier: members.iter().any(|member| member.has_earlier),
+            has_marks_on_other_work: members.iter().any(|member| member.has_earlier),
             criteria: combine_stages(&members),
         });
     }

@@ -197,13 +197,11 @@ impl Session {
             return Err(CallError::NotInstructor);
         }
 
-        // Here, `owner` is a digest of the class's path and the marker's name, which the page sends
-        // with each edit. Refuse an edit from a browser tab that was opened for another class or
-        // marker.
+        // Refuse an edit from a browser tab that was opened for another class or marker.
         if let Call::Save { owner, .. }
         | Call::SaveDeduction { owner, .. }
         | Call::SaveAdjustment { owner, .. } = &call
-            && *owner != self.owner(sender)
+            && *owner != self.class_and_marker_digest(sender)
         {
             return Err(CallError::OtherOwner);
         }
@@ -232,8 +230,6 @@ impl Session {
                 edit,
                 ..
             } => {
-                // `id` identifies the edit, so that an edit that is sent twice is saved once.
-                // `upload` is the version of the work that the marker saw.
                 marking.save(marker, &id, keys.id(&student)?, &upload, edit)?;
                 class.review(&student, Some(&upload))?
             }
@@ -273,7 +269,7 @@ impl Session {
 
     /// Returns a digest of the class's path and the marker's name. The page sends the digest with
     /// each edit, so that a tab that was opened for another class or marker cannot write here.
-    fn owner(&self, marker: &Marker) -> String {
+    fn class_and_marker_digest(&self, marker: &Marker) -> String {
         let identity = format!("{} {}", marker.name, self.dir.display());
         blake3::hash(identity.as_bytes()).to_string()
     }
@@ -298,7 +294,7 @@ impl Session {
         Ok(json!({
             "assignment": assignment.unwrap_or_else(|| exercises.join(", ")),
             "version": class.version,
-            "owner": self.owner(marker),
+            "owner": self.class_and_marker_digest(marker),
             "marker": marker.name,
             "role": marker.role,
             "hides_names": hides_names,

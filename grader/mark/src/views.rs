@@ -110,8 +110,7 @@ pub(crate) fn review(
 ) -> Value {
     let mut marks = combine(members);
 
-    // `earlier` holds the marks on work that no longer counts, each with diffs of the files that
-    // have changed since. Make invisible characters in those paths and diffs visible.
+    // Make invisible characters in the paths and diffs visible.
     for earlier in &mut marks.earlier {
         for change in &mut earlier.changes {
             change.path = label(&change.path);
@@ -176,7 +175,9 @@ fn add_member(shown: &mut CriterionMarks, own: &CriterionMarks) {
 
     for given in &own.given {
         let mut shown_points = shown.given.iter();
-        if !shown_points.any(|other| other.marker == given.marker && other.row == given.row) {
+        if !shown_points
+            .any(|other| other.marker == given.marker && other.sheet_row == given.sheet_row)
+        {
             shown.given.push(given.clone());
         }
     }
@@ -195,7 +196,7 @@ fn name_members<'a>(members: &[(&'a Member, Marks)]) -> BTreeMap<String, &'a str
         };
 
         for given in marks.criteria.values().flat_map(|marks| &marks.given) {
-            if let Some(row) = given.row.filter(|_| given.is_for_one_member) {
+            if let Some(row) = given.sheet_row.filter(|_| given.is_for_one_member) {
                 names.insert(row.to_string(), name);
             }
         }

@@ -28,7 +28,7 @@ pub(crate) struct Exchange<'a> {
     dir: PathBuf,
     moodle: Connection,
     host: &'a dyn Host,
-    log: Rc<dyn Fn(&str) + 'a>,
+    pub(crate) log: Rc<dyn Fn(&str) + 'a>,
     snapshot: Snapshot,
     /// The number of the class's state after the last round, or `None` if the next round must read
     /// everything, as after a failure.

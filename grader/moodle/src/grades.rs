@@ -112,7 +112,7 @@ impl Sender<'_> {
             };
 
             let id = &self.rows[&user].student.id;
-            if sent.observe(id, &shown) {
+            if sent.record_lms_grade(id, &shown) {
                 outcome.concerned.insert(id.clone());
             }
             outcome.graded.insert(user);

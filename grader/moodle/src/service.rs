@@ -68,7 +68,8 @@ impl<'a> Service<'a> {
     pub fn send_grades(&self, sending: &Sending) -> Result<(), SyncError> {
         let is_for_all = self.is_folder() && self.assignment.is_none();
         self.for_each_class(|exchange| {
-            if is_for_all && exchange.postpone_grades()? {
+            if is_for_all && let Some(reason) = exchange.find_reason_to_postpone()? {
+                (exchange.log)(&format!("no grades, since {reason}"));
                 return self.catch_up(exchange);
             }
             exchange.send_grades(sending)

@@ -179,7 +179,7 @@ impl ClassPage {
             stats.add(row_index, card, exercise);
             self.uncounted.add(row_index, card, exercise);
 
-            for check in checks::decided(exercise) {
+            for check in checks::conclusive_checks(exercise) {
                 row.checks.record(check.verdict.is_pass());
             }
 

@@ -85,7 +85,6 @@ pub(crate) fn render(card: &Scorecard, max_score: Points, submission: &Submissio
         .unwrap_or(&card.timing.started_at);
     let time: Timestamp = time_text.parse().unwrap_or_default();
 
-    // `submission` has the fields by which the service identifies the submission.
     let mut result = json!(submission);
     result["schema"] = json!("classroom50/result/v1");
     result["datetime"] = json!(format!("{time:.0}"));
@@ -98,8 +97,7 @@ pub(crate) fn render(card: &Scorecard, max_score: Points, submission: &Submissio
 /// Returns each exercise as a "test" of the grading service Classroom 50, which accepts only whole
 /// points. The tests' maxima add up to `maximum`, and their scores add up to `score`.
 fn exercise_tests(card: &Scorecard, score: u32, maximum: u32) -> Vec<Test> {
-    // Divide `maximum` among the exercises by weight. A `Share` has an exercise's unrounded points
-    // and the most that it may get. `apportion` turns them into whole numbers with the given sum.
+    // Divide `maximum` among the exercises by weight.
     let per_weight = Exact::from(maximum).over(&view::total_weight(card));
     let mut by_weight = Vec::new();
     for exercise in &card.exercises {

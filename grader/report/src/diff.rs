@@ -106,9 +106,11 @@ pub fn explained_classes(
     }
 
     lines.push(totals(&changes, new.len()));
-    lines.push(format!("Mean: {}", transition(mean(old), mean(new))));
+    lines.push(format!(
+        "Mean: {}",
+        format_mark_change(mean(old), mean(new))
+    ));
 
-    // `sanitize` makes the text safe to print to a terminal or a CI log.
     sanitize(&lines.join("\n"))
 }
 
@@ -151,9 +153,7 @@ pub fn scorecards(old: &Scorecard, new: &Scorecard) -> String {
     let old_marks = Marks::from(old);
     let new_marks = Marks::from(new);
 
-    // `line_changes` lists the removed lines after `-` and the added lines after `+`. Here, each
-    // line describes one adjustment.
-    let mut lines = line_changes(&overall::adjustments(old), &overall::adjustments(new));
+    let mut lines = diff_lines(&overall::adjustments(old), &overall::adjustments(new));
 
     let all_exercises = old.exercises.iter().chain(&new.exercises);
     let ids: BTreeSet<_> = all_exercises.map(|exercise| &exercise.id).collect();
@@ -166,9 +166,8 @@ pub fn scorecards(old: &Scorecard, new: &Scorecard) -> String {
             (None, _) => vec!["  only in the new scorecard".to_owned()],
         };
 
-        // `transition` formats a change of mark, as in `48.00 -> 52.00 (+4.00)`.
         if old_mark != new_mark || !details.is_empty() {
-            lines.push(format!("{id}: {}", transition(old_mark, new_mark)));
+            lines.push(format!("{id}: {}", format_mark_change(old_mark, new_mark)));
             lines.extend(details);
         }
     }
@@ -209,10 +208,7 @@ fn details(old: &ExerciseScore, new: &ExerciseScore) -> Vec<String> {
         lines.push(format!("  weight: {from} -> {to}"));
     }
 
-    lines.extend(line_changes(
-        &view::lost_points(old),
-        &view::lost_points(new),
-    ));
+    lines.extend(diff_lines(&view::lost_points(old), &view::lost_points(new)));
     lines
 }
 
@@ -231,7 +227,7 @@ fn verdicts(exercise: &ExerciseScore) -> BTreeMap<&CheckId, &'static str> {
 
 /// Returns the lines that only `old` has, each after a `-`, and then the lines that only `new` has,
 /// each after a `+`.
-fn line_changes(old: &[String], new: &[String]) -> Vec<String> {
+fn diff_lines(old: &[String], new: &[String]) -> Vec<String> {
     let mut changes = Vec::new();
     for line in old {
         if !new.contains(line) {
@@ -270,7 +266,7 @@ fn differences<'a, K: Ord, V: PartialEq>(
 
 /// Describes the change of the overall mark, as in `48.00 -> 52.00 (+4.00), F -> E, NOW PASSES`.
 fn describe_mark_change(old: &Marks, new: &Marks) -> String {
-    let mut text = transition(old.overall, new.overall);
+    let mut text = format_mark_change(old.overall, new.overall);
     match (old.at_most, new.at_most) {
         (_, Some(bound)) => text += &format!(", provisional up to {:.2}", bound.number()),
         (Some(_), None) if new.overall.is_some() => text += ", now final",
@@ -327,7 +323,7 @@ fn gain(old: Option<Points>, new: Option<Points>) -> Option<f64> {
 }
 
 /// Formats a change of mark as `48.00 -> 52.00 (+4.00)`.
-fn transition(old: Option<Points>, new: Option<Points>) -> String {
+fn format_mark_change(old: Option<Points>, new: Option<Points>) -> String {
     let mut text = format!("{} -> {}", mark_text(old), mark_text(new));
     if let Some(gain) = gain(old, new) {
         text += &format!(" ({gain:+.2})");

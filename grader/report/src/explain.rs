@@ -160,12 +160,12 @@ fn write_exercise(page: &mut Page, card: &Scorecard, exercise: &ExerciseScore, o
 
     write_errors(page, exercise);
 
-    // A section groups the failures that are about the same requirement. `headed` has the
-    // requirements with a section of their own, whose hints other sections must not repeat.
+    // A section must not repeat the hint of a requirement that has its own section.
     let sections = failures::sections(exercise);
-    let headed: Vec<&RequirementScore> = sections.iter().filter_map(|it| it.requirement).collect();
+    let with_own_section: Vec<&RequirementScore> =
+        sections.iter().filter_map(|it| it.requirement).collect();
     for section in &sections {
-        write_section(page, card, exercise, section, &headed, options);
+        write_section(page, card, exercise, section, &with_own_section, options);
     }
 
     page.blank();
@@ -185,8 +185,8 @@ fn write_exercise(page: &mut Page, card: &Scorecard, exercise: &ExerciseScore, o
 }
 
 /// Writes a *section*, which is a group of failures about the same requirement or invariant: its
-/// heading, its failures with their counterexamples, and its hints. `headed` lists the requirements
-/// that have a section of their own, so that no other section repeats their hints.
+/// heading, its failures with their counterexamples, and its hints. `with_own_section` lists the
+/// requirements that have a section of their own, so that no other section repeats their hints.
 ///
 /// A failure is a group of checks with the same cause. Its first check is shown in detail, and the
 /// other checks are only named.
@@ -195,7 +195,7 @@ fn write_section(
     card: &Scorecard,
     exercise: &ExerciseScore,
     section: &Section<'_>,
-    headed: &[&RequirementScore],
+    with_own_section: &[&RequirementScore],
     options: &Options,
 ) {
     page.blank();
@@ -221,7 +221,7 @@ fn write_section(
     // are likely to be broken.
     let hints = match section.requirement {
         Some(requirement) => view::hint(card, exercise, requirement, options.has_course),
-        None => view::likely_hints(exercise, &section.failures[0], headed),
+        None => view::likely_hints(exercise, &section.failures[0], with_own_section),
     };
     for line in hints {
         page.text(2, WARNING, &line);
@@ -277,9 +277,7 @@ fn write_check(
 ) {
     page.text(0, BOLD, &view::name(exercise));
 
-    // A `Failure` is a group of checks with the same cause. Here it holds only this check, which
-    // may have passed.
-    let failure = Failure::of(check);
+    let failure = Failure::from_check(check);
     let invariant = view::invariant(exercise, &failure);
     write_failure(page, card, exercise, &failure, invariant);
     let sentence = view::sentence(check);
@@ -309,9 +307,7 @@ fn write_check(
         page.text(4, DIM, &tr!("run-public-test", command = command.as_str()));
     }
 
-    // Show the requirements that the check tests. If the failure message identifies one of them,
-    // `candidates` returns only that requirement.
-    for requirement in failures::candidates(exercise, check) {
+    for requirement in failures::possible_requirements(exercise, check) {
         page.blank();
         page.text(0, BOLD, &view::requirement(requirement));
         if check.verdict != Verdict::Passed {

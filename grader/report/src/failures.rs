@@ -16,7 +16,7 @@ mod order;
 mod requirements;
 
 pub(crate) use order::{Section, by_priority, sections};
-pub(crate) use requirements::{candidates, suspects};
+pub(crate) use requirements::{likely_requirements, possible_requirements};
 
 /// Checks that did not pass for the same reason.
 pub struct Failure<'c> {
@@ -42,7 +42,7 @@ fn group(exercise: &ExerciseScore) -> Vec<Failure<'_>> {
             .find(|failure| same_cause(failure.first(), check));
         match known {
             Some(failure) => failure.checks.push(check),
-            None => failures.push(Failure::of(check)),
+            None => failures.push(Failure::from_check(check)),
         }
     }
 
@@ -50,7 +50,7 @@ fn group(exercise: &ExerciseScore) -> Vec<Failure<'_>> {
     // requirement, which then tells the student what is broken, and then a check without threads.
     for failure in &mut failures {
         failure.checks.sort_by_cached_key(|check| {
-            let has_several_requirements = candidates(exercise, check).len() > 1;
+            let has_several_requirements = possible_requirements(exercise, check).len() > 1;
             (has_several_requirements, has_threads(check))
         });
     }
@@ -65,7 +65,6 @@ fn has_threads(check: &CheckScore) -> bool {
 /// Returns whether two checks seem to fail because of the same mistake, so that a report can show
 /// them together.
 fn same_cause(left: &CheckScore, right: &CheckScore) -> bool {
-    // `resource` is the limit that was exhausted, if any, and `findings` are those of a lint.
     if left.verdict != right.verdict || left.resource != right.resource {
         return false;
     }
@@ -127,7 +126,7 @@ fn panic_message(check: &CheckScore) -> Option<&Message> {
 
 impl<'c> Failure<'c> {
     /// Returns a `Failure`, a group of checks with the same cause, that holds only `check`.
-    pub(crate) fn of(check: &'c CheckScore) -> Self {
+    pub(crate) fn from_check(check: &'c CheckScore) -> Self {
         Self {
             checks: vec![check],
         }

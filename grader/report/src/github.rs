@@ -54,14 +54,16 @@ struct Annotation {
 /// GitHub keeps only `MAX_PER_LEVEL` annotations of each level, so the exercises take turns, and
 /// one annotation summarises the rest.
 pub(crate) fn render(card: &Scorecard, directory: &str) -> String {
-    // Collect the annotations in groups. Three groups are about the whole submission (`general`),
-    // and one group follows for each exercise. An annotation whose message is empty is dropped by
-    // `take_turns`.
+    // Three groups are about the whole submission, and one group follows for each exercise.
     let missing_exercises = Vec::from_iter(overall::missing(card));
     let mut groups = vec![
         vec![overall_result(card)],
-        vec![general("error", &tr!("github-missing"), missing_exercises)],
-        vec![general(
+        vec![submission_annotation(
+            "error",
+            &tr!("github-missing"),
+            missing_exercises,
+        )],
+        vec![submission_annotation(
             "warning",
             &tr!("github-notes"),
             overall::notices(card),
@@ -74,7 +76,7 @@ pub(crate) fn render(card: &Scorecard, directory: &str) -> String {
     let mut output = String::new();
     for level in ["error", "warning", "notice"] {
         // The queue has the first annotation of each group, then the second of each, and so on.
-        let queue = take_turns(&groups, level);
+        let queue = interleave(&groups, level);
 
         // If the annotations do not all fit, the summary takes the last place.
         let shown_count = if queue.len() > MAX_PER_LEVEL {
@@ -106,12 +108,12 @@ fn overall_result(card: &Scorecard) -> Annotation {
 
     let is_error = card.incomplete || card.unmet_gates().is_some();
     let level = if is_error { "error" } else { "notice" };
-    general(level, &tr!("github-result"), lines)
+    submission_annotation(level, &tr!("github-result"), lines)
 }
 
 /// Returns the annotations of `level` that have a message: the first of each group, then the second
 /// of each, and so on. Each group thus gets a share of the few annotations that GitHub keeps.
-fn take_turns<'a>(groups: &'a [Vec<Annotation>], level: &str) -> Vec<&'a Annotation> {
+fn interleave<'a>(groups: &'a [Vec<Annotation>], level: &str) -> Vec<&'a Annotation> {
     let mut by_turn = Vec::new();
     for group in groups {
         let shown = group
@@ -128,7 +130,7 @@ fn take_turns<'a>(groups: &'a [Vec<Annotation>], level: &str) -> Vec<&'a Annotat
 }
 
 /// Returns an annotation about the whole submission.
-fn general(level: &'static str, title: &str, message: Vec<String>) -> Annotation {
+fn submission_annotation(level: &'static str, title: &str, message: Vec<String>) -> Annotation {
     Annotation {
         level,
         subject: "moulinette".to_owned(),
@@ -154,7 +156,7 @@ fn summarize(level: &'static str, omitted: &[&Annotation]) -> Annotation {
         let excerpt = escape::truncate(&annotations[0].message[0], MAX_EXCERPT_CHARS);
         message.push(format!("{subject} ({}): {excerpt}", annotations.len()));
     }
-    general(level, &tr!("github-summary"), message)
+    submission_annotation(level, &tr!("github-summary"), message)
 }
 
 /// Returns the GitHub annotations of an exercise, most important first: a cap on its points, its

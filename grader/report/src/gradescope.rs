@@ -61,8 +61,7 @@ pub(crate) fn render(card: &Scorecard, max_score: Points) -> String {
         None => tests.iter().map(|test| test.score).sum(),
     };
 
-    // If hidden checks are withheld, hide the tests above until the due date. Until then, students
-    // see the results in `before_due`, a scorecard without those checks.
+    // If hidden checks are withheld, students see the results without them until the due date.
     if let Some(before_due) = &card.before_due {
         withhold_until_due(&mut tests, card, before_due);
     }
@@ -164,8 +163,6 @@ fn weighted_tests(card: &Scorecard, maximum: &Exact, total: Option<Points>) -> V
         .filter(|exercise| exercise.exact > Exact::ZERO)
         .count();
 
-    // `earned` and `possible` are the exact running totals. The `_given` values are the rounded
-    // totals that the tests so far have received.
     let mut earned = Exact::ZERO;
     let mut possible = Exact::ZERO;
     let mut earned_given = Points::ZERO;

@@ -177,10 +177,7 @@ fn overview(card: &Scorecard, sections: &[Section<'_>]) -> Markup {
                 }
             }
         }
-        // Below the table come the missing exercises. Instructors also get the line `trust`, with
-        // two totals: the points that were decided inside the submission's process, where malicious
-        // code could forge them, and the points that were decided outside.
-        @for line in overall::missing(card).iter().chain(&overall::submitted_mean(card)).chain(&overall::trust(card)) { p.faint { (line) } }
+        @for line in overall::missing(card).iter().chain(&overall::submitted_mean(card)).chain(&overall::forgeable_points_line(card)) { p.faint { (line) } }
     }
 }
 

@@ -159,7 +159,7 @@ fn check_case(card: &Scorecard, exercise: &ExerciseScore, check: &CheckScore) ->
         | Verdict::NotRun => FAILED,
     };
     let lines = match exercise.state {
-        State::Graded => view::failure(card, exercise, &Failure::of(check)),
+        State::Graded => view::failure(card, exercise, &Failure::from_check(check)),
         _ => vec![view::summary(exercise)],
     };
 

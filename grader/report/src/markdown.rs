@@ -31,8 +31,8 @@ pub(crate) fn render(card: &Scorecard) -> String {
 
     // For instructors, add a line with two totals: the points decided inside the submission's
     // process, where malicious code could forge them, and the points decided outside.
-    if let Some(trust) = overall::trust(card) {
-        text += &format!("\n{trust}\n");
+    if let Some(line) = overall::forgeable_points_line(card) {
+        text += &format!("\n{line}\n");
     }
     text += &hand_marks::markdown(card);
 
@@ -109,29 +109,30 @@ pub(crate) fn exercise_output(card: &Scorecard, exercise: &ExerciseScore) -> Str
 ///
 /// The submitted exercises share `MAX_DETAIL_BYTES` equally.
 fn details(card: &Scorecard, exercise: &ExerciseScore) -> String {
-    // A block is a piece of Markdown, such as a list or a code fence. `item` renders one line as a
-    // list item.
     let mut blocks = vec![completion::markdown(exercise)];
     for error in &exercise.errors {
         blocks.push(fenced("text", &view::compile_error(error)));
     }
 
-    // A section groups the failures that are about the same requirement. `headed` has the
-    // requirements with a section of their own, whose hints other sections must not repeat.
+    // A section must not repeat the hint of a requirement that has its own section.
     let sections = failures::sections(exercise);
-    let headed: Vec<&RequirementScore> = sections.iter().filter_map(|it| it.requirement).collect();
+    let with_own_section: Vec<&RequirementScore> =
+        sections.iter().filter_map(|it| it.requirement).collect();
     for section in &sections {
-        blocks.extend(section_blocks(card, exercise, section, &headed));
+        blocks.extend(section_blocks(card, exercise, section, &with_own_section));
     }
     let findings = view::findings(exercise).into_iter().map(view::finding);
-    blocks.push(findings.map(item).collect());
+    blocks.push(findings.map(list_item).collect());
     blocks.retain(|block| !block.is_empty());
 
     // A block that does not fit is left out whole, so that no code fence stays open.
     let mut remaining_bytes = MAX_DETAIL_BYTES / view::submitted(card).count().max(1);
 
     // The lost points follow the failures, but are the last thing to leave out.
-    let mut lost: String = view::lost_points(exercise).into_iter().map(item).collect();
+    let mut lost: String = view::lost_points(exercise)
+        .into_iter()
+        .map(list_item)
+        .collect();
     let mut is_shortened = lost.len() > remaining_bytes;
     if is_shortened {
         lost.clear();
@@ -161,13 +162,13 @@ fn details(card: &Scorecard, exercise: &ExerciseScore) -> String {
 /// requirement or invariant: its heading, its failures with their counterexamples, and its hints. A
 /// *failure* is a group of checks with the same cause.
 ///
-/// `headed` lists the requirements that have a section of their own, so that no other section
-/// repeats their hints.
+/// `with_own_section` lists the requirements that have a section of their own, so that no other
+/// section repeats their hints.
 fn section_blocks(
     card: &Scorecard,
     exercise: &ExerciseScore,
     section: &Section<'_>,
-    headed: &[&RequirementScore],
+    with_own_section: &[&RequirementScore],
 ) -> Vec<String> {
     let mut blocks = Vec::new();
     let heading = view::section_heading(exercise, section);
@@ -181,7 +182,7 @@ fn section_blocks(
     }
 
     for failure in &section.failures {
-        blocks.push(item(describe(failure)));
+        blocks.push(list_item(describe(failure)));
         if let Some(invariant) = view::invariant(exercise, failure)
             && !heading.contains(&invariant)
         {
@@ -213,7 +214,7 @@ fn section_blocks(
     let hints = match section.requirement {
         Some(requirement) if requirement.hint.is_empty() => Vec::new(),
         Some(requirement) => vec![view::hint(card, exercise, requirement, false).join(" ")],
-        None => view::likely_hints(exercise, &section.failures[0], headed),
+        None => view::likely_hints(exercise, &section.failures[0], with_own_section),
     };
     for hint in hints {
         blocks.push(markdown_prose(&hint) + "\n");
@@ -222,7 +223,7 @@ fn section_blocks(
 }
 
 /// Renders `line` as an escaped item of a Markdown list.
-fn item(line: String) -> String {
+fn list_item(line: String) -> String {
     format!("- {}\n", markdown_prose(&line))
 }
 

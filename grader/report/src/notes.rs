@@ -60,7 +60,7 @@ pub fn find(exercise: &ExerciseScore, path: &str) -> Vec<Note> {
         }
     }
 
-    // `open` yields the checks that did not pass. Only lints have findings.
+    // Only lints have findings.
     for finding in exercise.open().flat_map(|check| &check.findings) {
         if finding.file == path {
             let text = lints::problem(finding);

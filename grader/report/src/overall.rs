@@ -243,7 +243,7 @@ pub(crate) fn adjustments(card: &Scorecard) -> Vec<String> {
 /// Returns a line with two totals: the points that were decided inside the submission's process,
 /// where malicious code could forge them, and the points that were decided outside. Only scorecards
 /// for instructors have this data.
-pub(crate) fn trust(card: &Scorecard) -> Option<String> {
+pub(crate) fn forgeable_points_line(card: &Scorecard) -> Option<String> {
     let mut inside = Vec::new();
     let mut outside = Vec::new();
     for exercise in &card.exercises {

@@ -19,7 +19,6 @@ const STYLE: &str = concat!(
 /// Renders the statement of `student` in the current language: the total, a table of the
 /// assignments by due date, and the calculation with the rules that it follows.
 pub fn render(student: &str, statement: &Statement, rules: &CourseRules) -> String {
-    // Each item of `entries` is the student's mark in one assignment or exam.
     let mut entries = Vec::from_iter(&statement.entries);
     entries.sort_by_key(|entry| entry.due_order());
     // Free late days are days of lateness that a student may use in a term without a deduction.
@@ -132,8 +131,6 @@ fn remarks(entry: &TermEntry, rules: &CourseRules) -> Vec<String> {
             if *kept_percent < Points::FULL {
                 remarks.push(tr!("term-kept", percent = *kept_percent));
             }
-            // `before` is the mark without the student's free late days, which reduce the
-            // deduction.
             if before != mark {
                 remarks.push(tr!("term-without-free-days", mark = decimal(*before)));
             }
@@ -184,8 +181,7 @@ fn calculation(
     total: Points,
     rules: &TermRules,
 ) -> Vec<String> {
-    // `counted` gives an assignment's mark and weight, unless the mark is dropped, excused or
-    // pending. In a term without categories, every assignment has the empty category name.
+    // In a term without categories, every assignment has the empty category name.
     let marks_in = |category: &str| -> Vec<(Points, Weight)> {
         let members = entries.iter().filter(|entry| entry.category == category);
         members.filter_map(|entry| entry.counted()).collect()

@@ -57,8 +57,8 @@ pub(crate) fn render(card: &Scorecard, options: &Options) -> String {
     }
     // For instructors, add a line with two totals: the points decided inside the submission's
     // process, where malicious code could forge them, and the points decided outside.
-    if let Some(trust) = overall::trust(card) {
-        page.text(0, DIM, &trust);
+    if let Some(line) = overall::forgeable_points_line(card) {
+        page.text(0, DIM, &line);
     }
     // An exercise that is only late has no hints.
     let with_failure = to_fix.iter().find(|it| it.passed() < it.checks.len());

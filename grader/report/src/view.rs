@@ -186,10 +186,8 @@ pub(crate) fn weak_concepts(card: &Scorecard) -> Vec<(String, &ConceptScore)> {
             continue;
         }
 
-        // `open` yields the checks that did not pass, and `suspects` returns the requirements that
-        // such a check is most likely about.
         for check in exercise.open() {
-            for requirement in failures::suspects(exercise, check) {
+            for requirement in failures::likely_requirements(exercise, check) {
                 codes.extend(&requirement.concepts);
             }
         }

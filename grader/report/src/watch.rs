@@ -103,8 +103,6 @@ impl Log {
                 write_title(&mut page, &tr!("watch-started", exercise = id));
             }
             Update::Errors(errors) => write_errors(&mut page, errors),
-            // `change` says whether the check was fixed, broke or still fails since its last
-            // result.
             Update::Checked(record, change) => self.write_check(&mut page, record, change),
             Update::FirstResults {
                 public,

@@ -199,7 +199,10 @@ fn a_recorded_upload_stays_one_attempt_when_it_is_read_again() {
 
         let again = Class::open(&class.dir).unwrap().state.uploads;
         assert_eq!(again.len(), class.state.uploads.len(), "{version}");
-        assert_eq!(again.iter().filter(|it| it.is_current).count(), 3);
+        assert_eq!(
+            again.iter().filter(|it| it.is_in_latest_download).count(),
+            3
+        );
     }
 }
 

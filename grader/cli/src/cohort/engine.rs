@@ -238,7 +238,10 @@ impl HostArgs {
 pub(crate) fn run_task(args: &TaskArgs, common: &Common) -> Result<Exit, CliError> {
     let class = Class::open(&args.dir)?;
     let mut course = session::course(common)?;
-    class.state.rubrics.apply_own(&mut course, &class.dir);
+    class
+        .state
+        .rubrics
+        .override_course_rubrics(&mut course, &class.dir);
     let catalog = Arc::new(selection::catalog(&course, &class.exercises(), common)?);
 
     // A node with another compiler or course could give other marks than the rest of the class.
@@ -287,7 +290,7 @@ pub(crate) fn grade_here(
 pub(super) fn require_marks(class: &Class, uploads: &[&Upload]) -> Result<(), CliError> {
     let mut failures = Vec::new();
     for upload in uploads {
-        if let Ok(Some(record)) = class.record(upload)
+        if let Ok(Some(record)) = class.read_results(upload)
             && let Some(reason) = record.failure()
         {
             failures.push(format!("cannot grade `{}`: {reason}", upload.name));

@@ -43,7 +43,7 @@ pub(super) fn add(test: WrittenTest, folder: &Path) -> Result<(), CliError> {
 /// Writes a test and its support module, and returns the test's path.
 fn save(test: WrittenTest, tests: &Path) -> Result<PathBuf, SaveError> {
     let path = choose_path(&test, tests);
-    for (relative, text) in test.support {
+    for (relative, text) in test.support_files {
         write_file(tests, &tests.join(relative), &text)?;
     }
     write_file(tests, &path, &test.text)?;

@@ -28,10 +28,9 @@ const MAX_CHECKS: usize = 5;
 pub(super) fn run(common: &Common) -> Result<String, CliError> {
     let course = session::course(common)?;
 
-    // The listings of tests (`tests.lock`) must be current before the catalog can be read. An empty
-    // list of exercises selects all.
-    let (course, _) = selection::with_listings(&course, &[], common)?;
-    let catalog = Catalog::read(&course, &[])?;
+    // The listings of tests (`tests.lock`) must be current before the catalog can be read.
+    let (course, _) = selection::with_listings(&course, selection::ALL_EXERCISES, common)?;
+    let catalog = Catalog::read(&course, selection::ALL_EXERCISES)?;
     let rules = &catalog.rules;
 
     // Reading the catalog accepts unknown exercises in an assignment without dates. Refuse them
@@ -119,7 +118,6 @@ fn list_files(course: &Course, catalog: &Catalog, edited: Option<&Path>) -> Vec<
         }
 
         // A file comes from disk if the whole course does, or if `--rubrics` has replaced the file.
-        // `label` then gives the path to show.
         let is_on_disk = course_rubrics.is_some() || course.has_replaced_rubric(&file);
         if is_on_disk {
             read.push(course.label(&path));

@@ -69,7 +69,9 @@ impl Class {
     pub fn list_course_edits(&self, course: &Course) -> Vec<String> {
         // The class's own version of a rubric replaces the course's version.
         let mut course = course.clone();
-        self.state.rubrics.apply_own(&mut course, &self.dir);
+        self.state
+            .rubrics
+            .override_course_rubrics(&mut course, &self.dir);
 
         let changes = state_diff::in_course(&self.state, &course);
         let mut edits = Vec::from_iter(changes.iter().map(ToString::to_string));

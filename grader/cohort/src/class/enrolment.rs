@@ -102,9 +102,10 @@ impl ClassState {
         let mut kept_lines = Vec::new();
         if !missing_lines.is_empty() {
             // Find the students who are new on the roster, with the uploads that they would get.
-            // An `unmatched` student is a placeholder for an upload that fits nobody on the roster.
             let mut newcomers = matching::students(&self.uploads, Some(&roster));
-            newcomers.retain(|student| !student.unmatched && !earlier_ids.contains(&student.id));
+            newcomers.retain(|student| {
+                !student.is_unmatched_author && !earlier_ids.contains(&student.id)
+            });
 
             // A missing student who is one of the newcomers has a new ID. Their stored submission
             // times move to that ID, and their old line is dropped.

@@ -58,9 +58,7 @@ impl Class {
                 return Err(io::ErrorKind::Interrupted.into());
             }
 
-            // `entry` describes one upload, which may hold several attempts. Loading returns the
-            // description of each attempt, with its files or the reason why they cannot be read. A
-            // panic fails only this upload, whereas a fault of the host ends the run.
+            // A panic fails only this upload, whereas a fault of the host ends the run.
             let load = AssertUnwindSafe(|| input.load(entry, &exercises, &catalog.rules.exercises));
             let versions = match catch_unwind(load) {
                 Ok(loaded) => loaded?,
@@ -135,7 +133,7 @@ impl ClassState {
     /// Adds a download and a roster to the class, and matches all uploads with students again.
     ///
     /// A roster that is given without a download corrects the time of each student's latest upload.
-    pub fn take_in(&mut self, download: Option<Download>, roster: Option<Roster>) {
+    pub fn add_and_match(&mut self, download: Option<Download>, roster: Option<Roster>) {
         let corrects_times = download.is_none() && roster.is_some();
         self.match_again(download, roster, corrects_times);
     }
@@ -157,10 +155,9 @@ impl ClassState {
         }
         let zone = self.roster_zone();
 
-        // Decide whether the instructor means to change the stored times. That is so if a roster is
-        // given alone, or if the roster is now read in another time zone. A zone is `None` if the
-        // roster's times need no zone. A change from `None` counts only if the instructor named the
-        // new zone.
+        // The instructor means to change the stored times if a roster is given alone, or is now
+        // read in another time zone. If the earlier times needed no zone, only a zone that the
+        // instructor named counts.
         let is_zone_given = self.roster.as_ref().and_then(Roster::time_zone).is_some();
         let has_other_zone = zone != earlier_zone && (earlier_zone.is_some() || is_zone_given);
         let are_times_meant_to_change = corrects_times || has_other_zone;
@@ -174,13 +171,11 @@ impl ClassState {
             self.students_dated_by_worksheet()
         };
 
-        // `arrival` tells `attempts::date` which uploads get the roster's times. `add_uploads`
-        // fills in `extended`: the known uploads that gain the files of a newly added exercise.
         let mut arrival = Arrival {
             download: self.next_download(),
             corrects_times,
             dated_by_lms,
-            extended: BTreeSet::new(),
+            with_added_exercise: BTreeSet::new(),
             drafts: self.students_with_drafts(),
             has_download: download.is_some(),
         };
@@ -188,7 +183,7 @@ impl ClassState {
         // Add the uploads that the class does not have yet.
         if let Some(download) = download {
             self.add_uploads(download.uploads, &mut arrival);
-            self.ignored = download.ignored;
+            self.ignored_paths = download.ignored;
         }
 
         // The members of a team can change between downloads. So give each earlier upload the
@@ -197,7 +192,7 @@ impl ClassState {
 
         // Match the uploads to students, give each attempt its time, and select those that count.
         let mut students = matching::students(&self.uploads, self.roster.as_ref());
-        attempts::date(&mut students, &mut self.uploads, &arrival);
+        attempts::set_submission_times(&mut students, &mut self.uploads, &arrival);
         self.replace_students(students);
         self.select_attempts();
     }
@@ -210,7 +205,11 @@ impl ClassState {
 
     /// Returns the number that the next download gets. Downloads are numbered from 1.
     pub(crate) fn next_download(&self) -> u32 {
-        let last = self.uploads.iter().map(|upload| upload.download).max();
+        let last = self
+            .uploads
+            .iter()
+            .map(|upload| upload.download_number)
+            .max();
         last.unwrap_or(0) + 1
     }
 
@@ -240,10 +239,12 @@ impl ClassState {
     }
 
     /// Records `uploads` as the contents of the latest download, and adds the uploads that the
-    /// class does not have yet. Afterwards, exactly these uploads are marked `is_current`.
+    /// class does not have yet. Afterwards, exactly these uploads are marked
+    /// `is_in_latest_download`.
     ///
-    /// `arrival.download` is the number of this download. `arrival.extended` receives the indices
-    /// of the known uploads that gain the files of an exercise which was added to the class.
+    /// `arrival.download` is the number of this download. `arrival.with_added_exercise` receives
+    /// the indices of the known uploads that gain the files of an exercise which was added to the
+    /// class.
     fn add_uploads(&mut self, uploads: Vec<Upload>, arrival: &mut Arrival) {
         // Forget an earlier upload that could not be read, if this download has one of the same
         // name.
@@ -251,24 +252,22 @@ impl ClassState {
         self.uploads
             .retain(|old| old.error.is_none() || !names.contains(&old.name));
         for old in &mut self.uploads {
-            old.is_current = false;
+            old.is_in_latest_download = false;
         }
 
         for upload in uploads {
-            // Remember the LMS that the class uses. `Folders` means that the upload came from none.
-            if upload.found.platform != Platform::Folders {
+            if upload.found.platform.is_lms() {
                 self.platform = upload.found.platform;
             }
 
-            // An upload that the class does not know becomes a new attempt. `is_same` compares only
-            // the exercises that `old` was read for. If an exercise was added to the class since
-            // then, the student may have changed that exercise. `may_predate` detects this case,
-            // which also makes a new attempt.
-            let is_known = |old: &Upload| old.is_same(&upload) && !old.may_predate(&upload);
+            // An unknown upload becomes a new attempt. So does a known upload in which the student
+            // may have changed an exercise that the class has gained since.
+            let is_known =
+                |old: &Upload| old.is_same(&upload) && !old.may_differ_in_added_exercise(&upload);
             let Some(index) = self.uploads.iter().rposition(is_known) else {
                 self.uploads.push(Upload {
-                    download: arrival.download,
-                    is_current: true,
+                    download_number: arrival.download,
+                    is_in_latest_download: true,
                     roster_times: BTreeMap::new(),
                     team: self.find_team(&upload),
                     ..upload
@@ -279,7 +278,7 @@ impl ClassState {
             // A known upload stays the same attempt, but may now have been read for more exercises.
             let known = &mut self.uploads[index];
             if known.lacks_work_of(&upload) {
-                arrival.extended.insert(index);
+                arrival.with_added_exercise.insert(index);
             }
             known.read_again(upload);
         }
@@ -300,12 +299,20 @@ impl ClassState {
     /// members of a Gradescope submission or of a repository can change between downloads.
     fn update_authors(&mut self) {
         let mut authors_by_name = BTreeMap::new();
-        for upload in self.uploads.iter().filter(|upload| upload.is_current) {
+        for upload in self
+            .uploads
+            .iter()
+            .filter(|upload| upload.is_in_latest_download)
+        {
             let found = &upload.found;
             authors_by_name.insert(upload.name.clone(), (found.platform, found.authors.clone()));
         }
 
-        for upload in self.uploads.iter_mut().filter(|upload| !upload.is_current) {
+        for upload in self
+            .uploads
+            .iter_mut()
+            .filter(|upload| !upload.is_in_latest_download)
+        {
             if let Some((platform, authors)) = authors_by_name.get(&upload.name)
                 && *platform == upload.found.platform
             {
@@ -328,7 +335,7 @@ impl Upload {
     ///
     /// That can happen after an exercise is added to the class: the student may have changed the
     /// added exercise since this upload, and that work must not get this upload's time.
-    fn may_predate(&self, newest: &Self) -> bool {
+    fn may_differ_in_added_exercise(&self, newest: &Self) -> bool {
         // If the LMS gives each upload a time or a number, those have shown that it is the same.
         let found = &self.found;
         if found.submitted_at.is_some() || found.platform == Platform::Canvas {
@@ -360,6 +367,6 @@ impl Upload {
         self.work = newest.work;
         self.other_texts = newest.other_texts;
         self.found = newest.found;
-        self.is_current = true;
+        self.is_in_latest_download = true;
     }
 }

@@ -29,7 +29,10 @@ const EXTENSION: &str = ".jsonl";
 /// The texts of the markers' files. The outer key is a path within a marker's folder, such as
 /// `students/ada.jsonl`, and the inner key is the marker's name.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct MarkerFiles(BTreeMap<String, BTreeMap<String, String>>);
+#[serde(transparent)]
+pub(crate) struct MarkerFiles {
+    texts_by_file: BTreeMap<String, BTreeMap<String, String>>,
+}
 
 /// The entries that one copy of a marker's file has, and another copy lacks.
 pub(crate) struct ExtraEntries<'a> {
@@ -74,7 +77,7 @@ impl MarkerFiles {
                     Err(error) => return Err(error),
                 };
                 let text = String::from_utf8_lossy(&bytes).into_owned();
-                let texts_by_marker = found.0.entry(file.clone()).or_default();
+                let texts_by_marker = found.texts_by_file.entry(file.clone()).or_default();
                 texts_by_marker.insert(marker.clone(), text);
             }
         }
@@ -82,7 +85,7 @@ impl MarkerFiles {
     }
 
     pub(crate) fn is_empty(&self) -> bool {
-        self.0.is_empty()
+        self.texts_by_file.is_empty()
     }
 
     /// Returns the entries about `student` and their team.
@@ -101,7 +104,7 @@ impl MarkerFiles {
     fn parse(&self, files: &[String]) -> History {
         let mut history = History::default();
         for file in files {
-            for (marker, text) in self.0.get(file).into_iter().flatten() {
+            for (marker, text) in self.texts_by_file.get(file).into_iter().flatten() {
                 // An incomplete last line, as in a file that was only partly copied, is left out.
                 for (number, line) in (1..).zip(without_cut_entry(text).lines()) {
                     if line.trim().is_empty() {
@@ -147,7 +150,10 @@ impl MarkerFiles {
 
     /// Returns the text of the marker's `file`, which is empty if the file does not exist.
     fn text(&self, file: &str, marker: &str) -> &str {
-        let text = self.0.get(file).and_then(|texts| texts.get(marker));
+        let text = self
+            .texts_by_file
+            .get(file)
+            .and_then(|texts| texts.get(marker));
         text.map_or("", String::as_str)
     }
 
@@ -166,8 +172,7 @@ impl MarkerFiles {
 
         let mut remarks = Vec::new();
 
-        // `self.0` has the texts by path within a marker's folder, and then by the marker's name.
-        for (file, texts_by_marker) in &self.0 {
+        for (file, texts_by_marker) in &self.texts_by_file {
             for (marker, text) in texts_by_marker {
                 let path = format!("{MARKS}/{marker}/{file}");
                 if !used_files.contains(file) {
@@ -201,7 +206,7 @@ impl MarkerFiles {
     /// Files without such entries are left out.
     pub(crate) fn count_entries_missing_from(&self, other: &Self) -> Vec<ExtraEntries<'_>> {
         let mut counts = Vec::new();
-        for (file, texts_by_marker) in &self.0 {
+        for (file, texts_by_marker) in &self.texts_by_file {
             for (marker, text) in texts_by_marker {
                 let other_lines: BTreeSet<&str> = other.text(file, marker).lines().collect();
                 let is_extra = |line: &&str| !other_lines.contains(line) && is_entry(line);

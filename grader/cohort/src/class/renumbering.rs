@@ -34,7 +34,7 @@ impl ReassignedIds {
 ///
 /// With `confirmed` (`--confirm`), such a change is accepted as a change of name. It is still
 /// refused if any of the earlier people is on the new roster under another ID.
-pub(crate) fn check(
+pub(crate) fn refuse_reassigned_ids(
     saved: &ClassState,
     new: &ClassState,
     confirmed: bool,
@@ -46,7 +46,6 @@ pub(crate) fn check(
             continue;
         }
 
-        // `is_same_person` compares names and addresses, and returns `None` if it cannot tell.
         let stranger =
             on_roster(new).find(|now| now.id == old.id && is_same_person(old, now) == Some(false));
         let Some(stranger) = stranger else {

@@ -138,7 +138,7 @@ impl Rubrics {
     /// Puts the class's own rubric files, which differ from the course's files, into `course`. A
     /// file that `course` has already replaced, for example from `--rubrics`, is left as it is.
     /// `dir` is the class directory.
-    pub fn apply_own(&self, course: &mut Course, dir: &Path) {
+    pub fn override_course_rubrics(&self, course: &mut Course, dir: &Path) {
         course.moodle_due = self.moodle_due();
         for (name, file) in &self.0 {
             if file.replaces.is_some() {
@@ -148,8 +148,8 @@ impl Rubrics {
     }
 
     /// Puts the class's stored copies of all rubric files into `course`. These are the files that
-    /// the marks were computed with. Unlike [`Self::apply_own`], this also overrides later edits of
-    /// the course's files. `dir` is the class directory.
+    /// the marks were computed with. Unlike [`Self::override_course_rubrics`], this also overrides
+    /// later edits of the course's files. `dir` is the class directory.
     pub fn apply_all(&self, course: &mut Course, dir: &Path) {
         course.moodle_due = self.moodle_due();
         for (name, text) in self.files() {
@@ -183,7 +183,7 @@ impl Rubrics {
             let file = format!("{APPLIED_RUBRICS}/{name}");
             if let Some(bytes) = storage::read(&dir.join(&file))?
                 && bytes != text.as_bytes()
-                && !ledger.is_ours(&file, &storage::digest(&bytes))
+                && !ledger.is_unedited(&file, &storage::digest(&bytes))
             {
                 edits.push((name, String::from_utf8_lossy(&bytes).into_owned()));
             }

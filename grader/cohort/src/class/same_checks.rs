@@ -44,7 +44,7 @@ impl Class {
         let current: BTreeSet<_> = package.checks.iter().map(|check| &check.id).collect();
 
         for upload in &self.state.uploads {
-            let Some(Record::Graded(grading)) = self.record(upload)? else {
+            let Some(Record::Graded(grading)) = self.read_results(upload)? else {
                 continue;
             };
             let run = grading.exercises.get(&package.exercise.id);

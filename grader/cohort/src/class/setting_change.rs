@@ -22,7 +22,7 @@ pub(crate) const DEDUCTIONS: &str = "deductions";
 pub(crate) const CHECKS: &str = "checks of ";
 /// The end of the `key` of a `Change` in which a student loses an upload, as in `ada is matched
 /// to`.
-pub(crate) const MATCHED: &str = " is matched to";
+pub(crate) const LOST_UPLOAD_SUFFIX: &str = " is matched to";
 
 /// A setting that has a new value.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -109,7 +109,7 @@ impl Change {
     /// Returns whether this change moves a student to another team, and the change `loss` says that
     /// the same student loses an upload. The move then explains the loss.
     pub(crate) fn is_move_behind(&self, loss: &Self) -> bool {
-        let Some(student) = loss.key.strip_suffix(MATCHED) else {
+        let Some(student) = loss.key.strip_suffix(LOST_UPLOAD_SUFFIX) else {
             return false;
         };
         self.source == ROSTER && self.key.strip_suffix(" team") == Some(student)
@@ -140,7 +140,7 @@ impl fmt::Display for Change {
         let new = self.new.as_deref().unwrap_or("none");
 
         if self.source == ROSTER
-            && let Some(student) = self.key.strip_suffix(MATCHED)
+            && let Some(student) = self.key.strip_suffix(LOST_UPLOAD_SUFFIX)
         {
             return write!(out, "{ROSTER}: {student} loses the upload `{old}`");
         }

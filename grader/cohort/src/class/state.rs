@@ -33,7 +33,8 @@ pub struct ClassState {
     pub revision: Revision,
     /// The settings that a run changed, if the run has saved this state but has not recorded the
     /// new marks yet. `None` once the run has finished.
-    pub(crate) unannounced: Option<Vec<Change>>,
+    #[serde(rename = "unannounced")]
+    pub(crate) unannounced_changes: Option<Vec<Change>>,
     /// The settings that verdicts depend on.
     pub settings: Settings,
     /// The settings that the results were graded with, if exercises have since been removed from
@@ -64,7 +65,8 @@ pub struct ClassState {
     /// Every upload, in order of arrival.
     pub uploads: Vec<Upload>,
     /// The names of the files and folders in the latest download that belong to no upload.
-    pub(crate) ignored: Vec<String>,
+    #[serde(rename = "ignored")]
+    pub(crate) ignored_paths: Vec<String>,
     /// The latest roster, plus the lines of students whom only earlier rosters list.
     pub roster: Option<Roster>,
     /// The students whom only an earlier roster lists.
@@ -92,7 +94,8 @@ pub struct ClassState {
     pub(crate) same_work_since: u32,
     /// The values that settings had earlier, as pairs of a setting's name and a value. Returning to
     /// such a value needs `--confirm`.
-    pub(crate) superseded: BTreeSet<(String, Option<String>)>,
+    #[serde(rename = "superseded")]
+    pub(crate) superseded_values: BTreeSet<(String, Option<String>)>,
     /// The texts of the rubrics that the marks were computed with.
     pub rubrics: Rubrics,
     /// The version of the course that `sync` grades with. `None` unless the class is synced.
@@ -142,7 +145,8 @@ pub struct Outcome {
     pub other_files: String,
     /// The digest that names the stored results of the upload that counts, or empty if no attempt
     /// counts.
-    pub results: String,
+    #[serde(rename = "results")]
+    pub results_key: String,
     /// The greatest number of days by which an exercise was late.
     pub days_late: u32,
     /// The number of manual adjustments that apply.

@@ -5,7 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::setting_change::{CLASS, Change, MATCHED, MOODLE, ROSTER};
+use super::setting_change::{CLASS, Change, LOST_UPLOAD_SUFFIX, MOODLE, ROSTER};
 use super::teachers_grades::TeachersGrade;
 use crate::disk::layout::ADJUSTMENTS;
 use crate::{ClassState, Student, StudentId};
@@ -93,7 +93,6 @@ fn in_students(old: &ClassState, new: &ClassState) -> Vec<Change> {
         .map(|student| (&student.id, student))
         .collect();
 
-    // The roster's optional column `upload` names the upload that belongs to a student.
     let old_upload_cells = upload_cells(old);
     let new_upload_cells = upload_cells(new);
 
@@ -159,10 +158,9 @@ fn lost_uploads(
 
     let mut changes = Vec::new();
     for name in lost_names {
-        // The suffix `MATCHED` in the key makes the change appear as "ada loses the upload `NAME`".
         changes.push(Change {
             source: ROSTER.to_owned(),
-            key: format!("{}{MATCHED}", student.id),
+            key: format!("{}{LOST_UPLOAD_SUFFIX}", student.id),
             old: Some(name.to_owned()),
             new: None,
             attempt: None,

@@ -122,7 +122,7 @@ impl Participant {
             moodle: Some(status),
             moodle_user: Some(self.user),
             group_change: None,
-            written: None,
+            as_written: None,
         }
     }
 }

@@ -73,8 +73,7 @@ impl<'a> WorkComparer<'a> {
             self.read(version)?;
             self.read(current)?;
 
-            // `texts` returns `None` if the files are not known, and unknown files never count as
-            // the same.
+            // Unknown files never count as the same.
             let has_same_texts = |id: &ExerciseId| {
                 let judged_texts = self.texts(version, id);
                 judged_texts.is_some() && judged_texts == self.texts(current, id)
@@ -114,8 +113,6 @@ impl<'a> WorkComparer<'a> {
 impl Class {
     /// Reads the files that this `version` of an upload has for each exercise of the class.
     pub(crate) fn files(&self, version: &str) -> Result<FilesByExercise, CohortError> {
-        // A version consists of the keys of two stored copies: the graded sources, and the *other
-        // files*, which are not graded. `NO_UPLOAD` is the version of a student without an upload.
         let (sources_key, _) = work::split_version(version);
         let mut submission = match sources_key {
             NO_UPLOAD => Submission::default(),

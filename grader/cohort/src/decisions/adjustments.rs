@@ -83,9 +83,7 @@ pub(crate) fn import(
     let mut earlier = class.state.judgements.clone();
     earlier.extend(conversion::inherit_judgements(class, saved, &decisions));
 
-    // The view tells which uploads the instructor could have seen. Its `seen` differs from `saved`
-    // only for an old copy of the sheet, so both are the same here. The recorder collects the
-    // judgements.
+    // Only the sheet can be filled in from an old copy, so the instructor saw the saved state.
     let view = View {
         seen: saved,
         saved,
@@ -151,7 +149,7 @@ fn record_adjustment(
 /// Returns the instructor's `[[choice]]` for `student`, if there is one. Returns `None` if the
 /// chosen attempt number now refers to another upload than the instructor meant, as after a move to
 /// another team.
-pub(crate) fn choice(
+pub(crate) fn valid_choice(
     state: &ClassState,
     decisions: &Decisions,
     student: &Student,
@@ -185,38 +183,37 @@ pub(crate) fn select(
         None => state.last_version(student),
     };
 
-    // The instructor's choice names an attempt by number. `choice` returns `None` if that number
-    // has since come to mean another upload.
+    // A choice lapses if its number has since come to mean another upload.
     let mut attention = Vec::new();
     let has_choice = decisions.choices.contains_key(student.id.as_str());
-    if has_choice && choice(state, decisions, student).is_none() {
+    if has_choice && valid_choice(state, decisions, student).is_none() {
         attention.push(report_renumbered("the `[[choice]]`"));
     }
 
     let mut comparer = WorkComparer::new(class);
     let mut applied = Vec::new();
     for adjustment in adjustments_of(student, decisions) {
-        // `judged` has the versions of the work that the adjustment was made for. The adjustment
-        // applies if the given attempt has the same text files as one of these versions.
+        // The adjustment applies if the given attempt has the same text files as one of these
+        // versions.
         let name = name_adjustment(student, adjustment);
-        let judged = state.judged_versions(&name, adjustment.attempt, student);
-        if comparer.is_unchanged(adjustment.exercise.as_ref(), &judged, &version)? {
+        let judged_versions = state.judged_versions(&name, adjustment.attempt, student);
+        if comparer.is_unchanged(adjustment.exercise.as_ref(), &judged_versions, &version)? {
             applied.push(adjustment.clone());
             continue;
         }
 
-        // The adjustment does not apply. If it names an attempt, an empty `judged` means that the
-        // number now stands for another upload.
+        // The adjustment does not apply. A number that it names may now stand for another upload.
         let description = format!("the manual adjustment ({})", describe(adjustment));
         if adjustment.attempt.is_none() {
-            let work = describe_work(state, student, &judged, number);
+            let work = describe_work(state, student, &judged_versions, number);
             attention.push(report_other_work(&description, &work, number));
-        } else if judged.is_empty() {
+        } else if judged_versions.is_empty() {
             attention.push(report_renumbered(&description));
         } else if let (Some(named), Some(counted)) = (adjustment.attempt, number) {
             // If the best attempt counts, a penalty can also make an earlier attempt the best.
             let is_penalty = matches!(adjustment.change, Change::Subtract(_));
-            let is_chosen = choice(state, decisions, student) == Some(Choice::Attempt(counted));
+            let is_chosen =
+                valid_choice(state, decisions, student) == Some(Choice::Attempt(counted));
             let would_end = named < counted || (is_penalty && !is_chosen);
 
             let has_successor = adjustments_of(student, decisions)
@@ -297,21 +294,23 @@ fn report_renumbered(decision: &str) -> Attention {
     Attention::new(Concern::Decision, text)
 }
 
-/// Names the work that an adjustment was made for, such as `attempt 2`, for a message. `judged` has
-/// the versions of that work. `counted_number` is the number of the student's attempt that counts,
-/// whose files differ from that work.
+/// Names the work that an adjustment was made for, such as `attempt 2`, for a message.
+/// `judged_versions` has the versions of that work. `counted_number` is the number of the student's
+/// attempt that counts, whose files differ from that work.
 fn describe_work(
     state: &ClassState,
     student: &Student,
-    judged: &[String],
+    judged_versions: &[String],
     counted_number: Option<usize>,
 ) -> String {
     let index = student.attempts.iter().rposition(|attempt| {
         let upload = state.upload_of(attempt);
-        judged.iter().any(|version| upload.has_version(version))
+        judged_versions
+            .iter()
+            .any(|version| upload.has_version(version))
     });
     let number = index.map(|index| index + 1);
-    name_work(number, judged == [NO_UPLOAD], counted_number)
+    name_work(number, judged_versions == [NO_UPLOAD], counted_number)
 }
 
 /// Returns the key under which the class stores the judgement of the student's `[[choice]]`, that

@@ -63,7 +63,7 @@ struct Row {
     /// The number in the column `attempt`, if any.
     attempt: Option<usize>,
     /// The filled cells of the criteria's columns.
-    cells: Vec<Cell>,
+    filled_cells: Vec<Cell>,
     /// The mistakes in the row. A row with a mistake gives no entries.
     mistakes: Vec<Problem>,
 }
@@ -174,7 +174,7 @@ impl Row {
 
     /// Returns the row's cell with points for `criterion`, if that cell is filled.
     fn points_cell(&self, criterion: &ManualCriterion) -> Option<&Cell> {
-        let mut cells = self.cells.iter();
+        let mut cells = self.filled_cells.iter();
         cells.find(|cell| cell.has_points() && cell.criterion.name == criterion.name)
     }
 

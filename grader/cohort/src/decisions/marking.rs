@@ -164,7 +164,6 @@ impl Marking {
         for student in &self.class.state.students {
             let version = student.counted_version();
 
-            // `history` has all markers' entries about the student.
             let history = store.history(student);
             let standing = store.standing(student, &history, &version)?;
 
@@ -174,17 +173,13 @@ impl Marking {
                 stages.insert(name, marks.stage);
             }
 
-            // `standing.others` has the entries on work that does not count, with a group for each
-            // version. A group is open while a marker must still carry it over to the current work
-            // or dismiss it.
-            //
-            // The marking page does that for a whole team at once. So look again with
-            // `shared_history`, which leaves out the sheet's rows for single members.
+            // The page carries over or dismisses marks on other work for a whole team at once, so
+            // look again without the sheet's rows for single members.
             let mut has_earlier = false;
-            if !standing.others.is_empty() {
-                let shared_history = store.shared_history(student);
+            if !standing.other_work.is_empty() {
+                let shared_history = store.team_history(student);
                 let shared = store.standing(student, &shared_history, &version)?;
-                has_earlier = shared.others.iter().any(|group| shared.is_open(group));
+                has_earlier = shared.other_work.iter().any(|group| shared.is_open(group));
             }
 
             overview.push(Progress {
@@ -235,9 +230,8 @@ impl Marking {
         let history = store.history(student);
         let standing = store.standing(student, &history, version)?;
 
-        // The page can carry over marks on earlier work only for a whole team, so `shared_history`
-        // leaves out the sheet's rows for single members.
-        let shared_history = store.shared_history(student);
+        // The page can carry over marks on earlier work only for a whole team.
+        let shared_history = store.team_history(student);
         let shared = store.standing(student, &shared_history, version)?;
 
         let outcome = self.class.state.marks.get(&student.id);

@@ -33,14 +33,14 @@ pub(crate) struct Ledger {
 pub(crate) struct Writer {
     dir: PathBuf,
     /// The digests of the outputs that were on disk at the start.
-    existing: BTreeMap<String, String>,
+    digests_on_disk: BTreeMap<String, String>,
     written: Mutex<Ledger>,
     /// The entries of the ledger for the outputs that stay as they are.
     untouched: BTreeMap<String, Option<String>>,
     durability: Durability,
     /// The files that the instructor had written or edited, as pairs of the file's path and the
     /// path of its copy.
-    pub(crate) kept: Vec<(String, String)>,
+    pub(crate) backups: Vec<(String, String)>,
 }
 
 impl Ledger {
@@ -58,7 +58,7 @@ impl Ledger {
     }
 
     /// Returns whether `file`, whose contents now have this `digest`, is as moulinette wrote it.
-    pub(crate) fn is_ours(&self, file: &str, digest: &str) -> bool {
+    pub(crate) fn is_unedited(&self, file: &str, digest: &str) -> bool {
         match self.files.get(file) {
             Some(Some(written)) => written == digest,
             // A run was stopped while it replaced the file, after it had copied any edits.
@@ -80,7 +80,7 @@ pub fn write_export(dir: &Path, file: &str, bytes: &[u8]) -> io::Result<Option<S
     let mut message = None;
     if let Some(old) = storage::read(&dir.join(file))?
         && old != bytes
-        && !ledger.is_ours(file, &storage::digest(&old))
+        && !ledger.is_unedited(file, &storage::digest(&old))
     {
         let copy = storage::keep_copy(dir, file)?;
         message = Some(describe_copy(file, &copy));
@@ -99,7 +99,7 @@ pub fn write_export(dir: &Path, file: &str, bytes: &[u8]) -> io::Result<Option<S
 pub(crate) fn read_export(dir: &Path, file: &str) -> io::Result<Option<Vec<u8>>> {
     let ledger = Ledger::read_file(&dir.join(EXPORTS));
     let bytes = storage::read(&dir.join(file))?;
-    Ok(bytes.filter(|bytes| ledger.is_ours(file, &storage::digest(bytes))))
+    Ok(bytes.filter(|bytes| ledger.is_unedited(file, &storage::digest(bytes))))
 }
 
 /// Tells the instructor where their version of `file` is now.
@@ -146,20 +146,18 @@ impl Writer {
         let mut untouched = earlier.files.clone();
         untouched.retain(|file, _| is_untouched(file));
 
-        // `existing` gets the digest of each file on disk, and `kept` the path of each copy.
-        // `is_ours` is true if the file is still as moulinette wrote it.
-        let mut existing = BTreeMap::new();
-        let mut kept = Vec::new();
+        let mut digests_on_disk = BTreeMap::new();
+        let mut backups = Vec::new();
         for file in &affected {
             let Some(bytes) = storage::read(&dir.join(file))? else {
                 continue;
             };
             let digest = storage::digest(&bytes);
-            if !earlier.is_ours(file, &digest) && !is_current(file, &bytes) {
+            if !earlier.is_unedited(file, &digest) && !is_current(file, &bytes) {
                 let copy = storage::keep_copy(dir, file)?;
-                kept.push((file.clone(), copy));
+                backups.push((file.clone(), copy));
             }
-            existing.insert(file.clone(), digest);
+            digests_on_disk.insert(file.clone(), digest);
         }
 
         // Record the files without digests, which marks them as being replaced. If this run is
@@ -175,11 +173,11 @@ impl Writer {
 
         Ok(Self {
             dir: dir.to_owned(),
-            existing,
+            digests_on_disk,
             written: Mutex::default(),
             untouched,
             durability: Durability::Synced,
-            kept,
+            backups,
         })
     }
 
@@ -203,7 +201,7 @@ impl Writer {
     /// Writes one of the planned files, unless it has these contents already.
     pub(crate) fn write(&self, file: &str, bytes: &[u8]) -> io::Result<()> {
         let digest = storage::digest(bytes);
-        if self.existing.get(file) != Some(&digest) {
+        if self.digests_on_disk.get(file) != Some(&digest) {
             storage::replace(&self.dir.join(file), bytes, self.durability)?;
         }
 
@@ -219,7 +217,7 @@ impl Writer {
             .written
             .into_inner()
             .unwrap_or_else(PoisonError::into_inner);
-        for file in self.existing.keys() {
+        for file in self.digests_on_disk.keys() {
             if !written.files.contains_key(file) {
                 storage::remove(&self.dir.join(file))?;
             }

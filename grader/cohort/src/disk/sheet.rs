@@ -47,7 +47,7 @@ pub(crate) struct Sheet {
     /// For each of `lines`, its line number in the file, from 1.
     pub(crate) line_numbers: Vec<u64>,
     /// The indices of the lines that had text beyond the last heading. That text is dropped.
-    pub(crate) cut_lines: Vec<usize>,
+    pub(crate) lines_with_extra_cells: Vec<usize>,
     pub(crate) delimiter: u8,
     has_bom: bool,
 }
@@ -60,7 +60,7 @@ impl Sheet {
     }
 
     /// Like [`Sheet::parse`], but a line with too many cells is no error. Such lines are listed in
-    /// `cut_lines`.
+    /// `lines_with_extra_cells`.
     pub(crate) fn parse_leniently(bytes: &[u8]) -> Result<Self, SheetError> {
         let text = str::from_utf8(bytes).map_err(|_| SheetError::NotUtf8)?;
         Self::read(text, ExtraCells::Any)
@@ -102,7 +102,7 @@ impl Sheet {
             header: header.iter().map(str::to_owned).collect(),
             lines: Vec::new(),
             line_numbers: Vec::new(),
-            cut_lines: Vec::new(),
+            lines_with_extra_cells: Vec::new(),
             delimiter,
             has_bom: text.starts_with(BYTE_ORDER_MARK),
         };
@@ -111,14 +111,12 @@ impl Sheet {
             let record = record?;
             let line_number = record.position().map_or(0, csv::Position::line);
 
-            // `excess` is the text beyond the last heading. `cut_lines` lists the lines that lose
-            // such text.
-            let excess: String = record.iter().skip(header.len()).collect();
-            if record.len() > header.len() && !extra_cells.allows(&excess) {
+            let extra_text: String = record.iter().skip(header.len()).collect();
+            if record.len() > header.len() && !extra_cells.allows(&extra_text) {
                 return Err(SheetError::ExtraCells { line: line_number });
             }
-            if !excess.trim().is_empty() {
-                sheet.cut_lines.push(sheet.lines.len());
+            if !extra_text.trim().is_empty() {
+                sheet.lines_with_extra_cells.push(sheet.lines.len());
             }
 
             let mut line: Vec<String> = record.iter().map(str::to_owned).collect();
@@ -215,7 +213,7 @@ pub(crate) fn number(text: &str) -> Option<f64> {
 const FORMULA_STARTS: &str = "=+-@＝＋－＠";
 
 /// Returns `text` on one line, in a form that no spreadsheet evaluates as a formula.
-pub fn safe_cell(text: &str) -> String {
+pub fn escape_cell(text: &str) -> String {
     let mut cell = String::new();
     let mut at_start = true;
     for c in text.replace(char::is_control, " ").chars() {

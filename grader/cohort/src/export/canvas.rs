@@ -80,9 +80,9 @@ impl Gradebook {
 
     /// Loads the history of earlier exports to `file` in `dir`. An export replaces only grades that
     /// are in this history.
-    pub fn recall(&mut self, dir: &Path, file: &str) -> Result<(), CohortError> {
+    pub fn load_export_history(&mut self, dir: &Path, file: &str) -> Result<(), CohortError> {
         // Canvas's last export also repeats the grades that teachers gave, so it proves nothing.
-        self.table.recall(dir, file, |_| None)
+        self.table.load_export_history(dir, file, |_| None)
     }
 
     /// Returns a copy of the gradebook with the marks of `rows`, scaled to the assignment's points
@@ -94,13 +94,13 @@ impl Gradebook {
         let mut sheet = self.table.sheet.clone();
         let grade_column = sheet.header.len() - 1;
 
-        for (recipient, &position) in recipients.rows.iter().zip(&self.table.positions) {
+        for (recipient, &position) in recipients.row_by_line.iter().zip(&self.table.sheet_indices) {
             if let Ok(row) = recipient {
                 let grade = format!("{:.2}", self.grade_of(row).number());
                 sheet.lines[position][grade_column] = grade.replace('.', self.decimal_separator);
             }
         }
-        recipients.finish(&self.table, sheet, Vec::new(), |row| self.grade_of(row))
+        recipients.render_and_record(&self.table, sheet, Vec::new(), |row| self.grade_of(row))
     }
 
     /// Decides, for each student's line in the gradebook, which of our `rows` of grades gives the
@@ -112,7 +112,11 @@ impl Gradebook {
         allowed: &[Withheld],
     ) -> Recipients<'a> {
         let mut recipients = self.table.recipients(rows, allowed);
-        for (recipient, shown) in recipients.rows.iter_mut().zip(&self.table.shown) {
+        for (recipient, shown) in recipients
+            .row_by_line
+            .iter_mut()
+            .zip(&self.table.lms_grades)
+        {
             if shown.is_excused() {
                 *recipient = Err(Refusal::Excused);
             }

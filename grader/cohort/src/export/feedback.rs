@@ -120,7 +120,7 @@ fn plan_for_participants<'a>(
     recipients: &Recipients<'a>,
 ) -> Vec<Delivery<'a>> {
     let mut deliveries = Vec::new();
-    for (line, recipient) in worksheet.table.lines.iter().zip(&recipients.rows) {
+    for (line, recipient) in worksheet.table.lines.iter().zip(&recipients.row_by_line) {
         if let Ok(row) = recipient {
             deliveries.push(Delivery {
                 name: line.student.name.clone(),
@@ -148,11 +148,9 @@ fn plan_for_groups<'a>(
 
     let mut deliveries = Vec::new();
     for (group, member_lines) in lines_by_group {
-        // For each line of the worksheet, `recipients` has the row of grades whose mark it gets, or
-        // the reason why it gets none.
         let mut marked_rows = Vec::new();
         for &line in &member_lines {
-            if let Ok(row) = recipients.rows[line] {
+            if let Ok(row) = recipients.row_by_line[line] {
                 marked_rows.push(row);
             }
         }
@@ -194,8 +192,7 @@ fn plan_for_group<'a>(
     }
 
     // The feedback file's name needs the group's number, which the worksheet lacks. The author's
-    // number serves if the author is the group itself. In that case, the author is a group to which
-    // the first member belongs (`is_member`).
+    // number serves if the author is the group itself.
     let Some(author) = author else {
         return Err(GroupError::UnknownNumber);
     };

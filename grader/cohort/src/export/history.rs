@@ -100,7 +100,7 @@ pub(super) enum Standing {
     /// The student has no grade, or the grade came from an export.
     Replaceable,
     /// A teacher gave the grade in the LMS.
-    Foreign,
+    GivenByTeacher,
     /// The LMS shows an earlier grade of ours. Either the file is old, or a teacher has put that
     /// grade back.
     Earlier,
@@ -196,7 +196,7 @@ impl History {
     }
 
     /// Takes note of `shown`, the grade that the LMS has for a student.
-    pub(super) fn observe(&mut self, shown: &LmsGrade) {
+    pub(super) fn record_lms_grade(&mut self, shown: &LmsGrade) {
         let record = self.lines.entry(shown.key.clone()).or_default();
         let standing = record.standing(shown);
         if standing == Standing::Outdated {
@@ -233,10 +233,10 @@ impl History {
             Standing::Outdated => return record?.dispute.clone(),
             // A worksheet has the assignment's grade, and not the grade that overrides it.
             _ if shown.is_locked && !shown.is_live => (Cause::Lock, None),
-            Standing::Foreign if shown.is_locked => (Cause::Override, shown.number()),
+            Standing::GivenByTeacher if shown.is_locked => (Cause::Override, shown.number()),
             _ if shown.is_locked => (Cause::Lock, shown.number()),
             _ if shown.is_excused() => (Cause::Excuse, None),
-            Standing::Foreign => (Cause::Grade, shown.number()),
+            Standing::GivenByTeacher => (Cause::Grade, shown.number()),
             Standing::Earlier => (Cause::EarlierGrade, shown.number()),
             Standing::Withdrawn => (Cause::Withdrawal, None),
             Standing::Replaceable => return None,
@@ -305,7 +305,7 @@ impl LineHistory {
         }
 
         let Some(index) = self.find_sent(shown) else {
-            return Standing::Foreign;
+            return Standing::GivenByTeacher;
         };
         let is_last = index + 1 == self.sent.len();
         let Some(imported) = self.imported.filter(|_| !is_last) else {
@@ -315,7 +315,7 @@ impl LineHistory {
         let is_saved_since = shown.graded_at > imported.graded_at;
         match index.cmp(&imported.index) {
             // The LMS had a later grade of ours, so a teacher has chosen this grade.
-            Ordering::Less if is_saved_since || shown.is_live => Standing::Foreign,
+            Ordering::Less if is_saved_since || shown.is_live => Standing::GivenByTeacher,
             Ordering::Less => Standing::Earlier,
             // A teacher has either added a comment, or taken the later export back.
             Ordering::Equal if is_saved_since => Standing::Earlier,

@@ -99,9 +99,9 @@ impl Worksheet {
 
     /// Loads the history of earlier exports to `file` in `dir`. An export replaces only grades that
     /// are in this history.
-    pub fn recall(&mut self, dir: &Path, file: &str) -> Result<(), CohortError> {
+    pub fn load_export_history(&mut self, dir: &Path, file: &str) -> Result<(), CohortError> {
         let parse = |bytes: &[u8]| Some(Self::parse(bytes).ok()?.table);
-        self.table.recall(dir, file, parse)
+        self.table.load_export_history(dir, file, parse)
     }
 
     /// Returns a copy of the worksheet with the marks of `rows`, scaled to Moodle's maximum grade.
@@ -124,10 +124,8 @@ impl Worksheet {
         let mut warnings = Vec::new();
 
         let mut entered = Entered::default();
-        for (line, recipient) in recipients.rows.iter().enumerate() {
-            // `line` counts only participants. `positions` gives the line's index in the whole CSV
-            // file.
-            let sheet_index = table.positions[line];
+        for (line, recipient) in recipients.row_by_line.iter().enumerate() {
+            let sheet_index = table.sheet_indices[line];
             let cell = &mut sheet.lines[sheet_index][self.grade_column];
             cell.clear();
 
@@ -135,10 +133,9 @@ impl Worksheet {
             let Ok(row) = recipient else { continue };
             let Some(mark) = row.mark else { continue };
 
-            // `shown` is the grade that Moodle has now, and `grade` is our mark on Moodle's scale.
-            let shown = &table.shown[line];
+            let lms_grade = &table.lms_grades[line];
             let grade = self.grade_of(row).number();
-            if shown.agrees_with(grade, row) {
+            if lms_grade.agrees_with(grade, row) {
                 continue;
             }
 
@@ -151,22 +148,24 @@ impl Worksheet {
                     "{name}: {mark} was lowered to Moodle's maximum grade"
                 ));
             }
-            if shown.number().is_some() {
-                warnings.push(format!("{name}: {cell} replaces the grade {}", shown.grade));
+            if lms_grade.number().is_some() {
+                warnings.push(format!(
+                    "{name}: {cell} replaces the grade {}",
+                    lms_grade.grade
+                ));
                 entered.replaces_grades = true;
             }
             if row.days_late > 0 || table.lines[line].is_late_in_moodle() {
                 entered.has_late_work = true;
             }
-            if !shown.group.is_empty() && !graded_groups.insert(&shown.group) {
+            if !lms_grade.group.is_empty() && !graded_groups.insert(&lms_grade.group) {
                 entered.has_teammates = true;
             }
         }
 
-        // Send back only the columns that the import needs. `finish` renders the CSV file, counts
-        // the grades, and adds them to the history of exports.
         drop_other_columns(&mut sheet);
-        let mut filled = recipients.finish(table, sheet, warnings, |row| self.grade_of(row))?;
+        let mut filled =
+            recipients.render_and_record(table, sheet, warnings, |row| self.grade_of(row))?;
         filled.advice = self.advice(&entered);
         Ok(filled)
     }
@@ -180,8 +179,12 @@ impl Worksheet {
 
     /// Refuses the marks of students whose grade Moodle does not allow to change.
     fn refuse_locked_lines(&self, recipients: &mut Recipients<'_>) {
-        for (recipient, shown) in recipients.rows.iter_mut().zip(&self.table.shown) {
-            if shown.is_locked {
+        for (recipient, lms_grade) in recipients
+            .row_by_line
+            .iter_mut()
+            .zip(&self.table.lms_grades)
+        {
+            if lms_grade.is_locked {
                 *recipient = Err(Refusal::Locked);
             }
         }
@@ -196,7 +199,12 @@ impl Worksheet {
         zone: &TimeZone,
     ) -> Vec<String> {
         let mut warnings = Vec::new();
-        for (line, recipient) in self.recipients(rows, allowed).rows.iter().enumerate() {
+        for (line, recipient) in self
+            .recipients(rows, allowed)
+            .row_by_line
+            .iter()
+            .enumerate()
+        {
             if let Ok(row) = recipient
                 && let Some(problem) = compare_times(&self.table.lines[line], row.student, zone)
             {
@@ -269,16 +277,16 @@ impl Worksheet {
     /// group.
     fn refuse_reopened_lines(&self, recipients: &mut Recipients<'_>) {
         let mut reopened_groups = BTreeSet::new();
-        for (line, shown) in self.table.shown.iter().enumerate() {
-            if shown.is_reopened {
-                recipients.rows[line] = Err(Refusal::Reopened);
-                reopened_groups.insert(shown.group.as_str());
+        for (line, lms_grade) in self.table.lms_grades.iter().enumerate() {
+            if lms_grade.is_reopened {
+                recipients.row_by_line[line] = Err(Refusal::Reopened);
+                reopened_groups.insert(lms_grade.group.as_str());
             }
         }
 
         // Students without a group do not share an attempt.
         reopened_groups.remove("");
-        for (line, recipient) in recipients.rows.iter_mut().enumerate() {
+        for (line, recipient) in recipients.row_by_line.iter_mut().enumerate() {
             if let Ok(row) = recipient
                 && reopened_groups.contains(self.cell(line, GROUP))
             {
@@ -295,7 +303,7 @@ impl Worksheet {
     /// roster that has no names and groups, a student may have been matched with the group that has
     /// the same number.
     fn refuse_other_groups(&self, recipients: &mut Recipients<'_>) {
-        for (line, recipient) in recipients.rows.iter_mut().enumerate() {
+        for (line, recipient) in recipients.row_by_line.iter_mut().enumerate() {
             if let Ok(row) = recipient
                 && let Some(author) = moodle_author(row)
                 && !self.is_member(line, author)
@@ -328,7 +336,7 @@ impl Worksheet {
     /// the column's heading in each language.
     pub(super) fn cell(&self, line: usize, titles: &[&str]) -> &str {
         let sheet = &self.table.sheet;
-        sheet.cell(&sheet.lines[self.table.positions[line]], titles)
+        sheet.cell(&sheet.lines[self.table.sheet_indices[line]], titles)
     }
 }
 

@@ -119,10 +119,10 @@ impl SentGrades {
 
     /// Takes note of what Moodle shows for `student`. Returns whether the student's dispute has
     /// changed, and with it the student's items on the attention list.
-    pub fn observe(&mut self, student: &StudentId, shown: &ShownGrade) -> bool {
+    pub fn record_lms_grade(&mut self, student: &StudentId, shown: &ShownGrade) -> bool {
         let lms_grade = shown.to_lms_grade(shown.grade, self.maximum);
         let dispute = self.find_dispute(student, shown);
-        self.history.observe(&lms_grade);
+        self.history.record_lms_grade(&lms_grade);
         self.history.set_dispute(&lms_grade, dispute)
     }
 

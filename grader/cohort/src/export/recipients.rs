@@ -15,7 +15,7 @@ use crate::disk::{ledger, time};
 use crate::uploads::matching::{self, NoCertainLine};
 use crate::uploads::roster::{self, Line, RosterError};
 use crate::uploads::worksheet_wording::{EDITABLE, GRADED_AT, GROUP, SUBMITTED_AT, Stage};
-use crate::{Attention, CohortError, Concern, Row, Status, Student, StudentId, safe_cell};
+use crate::{Attention, CohortError, Concern, Row, Status, Student, StudentId, escape_cell};
 use moulinette_model::exact::Exact;
 use moulinette_model::points::Points;
 
@@ -29,9 +29,9 @@ pub(super) struct Table {
     /// The students of the sheet. Headings and staff are left out.
     pub(super) lines: Vec<Line>,
     /// For each of `lines`, its index in `sheet.lines`.
-    pub(super) positions: Vec<usize>,
+    pub(super) sheet_indices: Vec<usize>,
     /// For each of `lines`, the grade that the LMS has.
-    pub(super) shown: Vec<LmsGrade>,
+    pub(super) lms_grades: Vec<LmsGrade>,
     /// The grades that earlier exports sent to this LMS.
     history: History,
 }
@@ -40,7 +40,7 @@ pub(super) struct Table {
 pub(super) struct Recipients<'a> {
     /// For each student's line in the LMS's file, the row of our grades whose mark the line gets,
     /// or the reason why the line gets no mark.
-    pub(super) rows: Vec<Result<&'a Row<'a>, Refusal>>,
+    pub(super) row_by_line: Vec<Result<&'a Row<'a>, Refusal>>,
     /// For each line, the row of the only student who matches the line, with or without a mark.
     owners: Vec<Option<&'a Row<'a>>>,
     /// For each line, the fact in the LMS that may contradict the student's mark.
@@ -124,19 +124,19 @@ impl Table {
     ) -> Result<Self, RosterError> {
         // Each student comes with the position of their line in the file. Parsing the times as UTC
         // keeps the values that the file shows.
-        let (positions, lines): (Vec<usize>, Vec<Line>) =
+        let (sheet_indices, lines): (Vec<usize>, Vec<Line>) =
             roster::parse_lines(&sheet, &TimeZone::UTC)?
                 .into_iter()
                 .unzip();
 
-        let mut shown = Vec::new();
-        for (&position, line) in positions.iter().zip(&lines) {
+        let mut lms_grades = Vec::new();
+        for (&position, line) in sheet_indices.iter().zip(&lines) {
             let cells = &sheet.lines[position];
             let time = |titles| time::parse(sheet.cell(cells, titles), &TimeZone::UTC);
 
             // Only Moodle gives a stage, which is the status of the submission, such as "reopened".
             let stage = line.moodle.as_ref().map(|status| status.stage);
-            shown.push(LmsGrade {
+            lms_grades.push(LmsGrade {
                 key: line.student.lms_id.clone(),
                 grade: cells[grade_column].trim().to_owned(),
                 graded_at: time(GRADED_AT),
@@ -151,8 +151,8 @@ impl Table {
         Ok(Self {
             sheet,
             lines,
-            positions,
-            shown,
+            sheet_indices,
+            lms_grades,
             history: History::default(),
         })
     }
@@ -161,7 +161,7 @@ impl Table {
     ///
     /// If there is no history, the grades in the last exported `file` count as exported. `parse`
     /// reads that file, and returns `None` if the file does not show which grades were ours.
-    pub(super) fn recall(
+    pub(super) fn load_export_history(
         &mut self,
         dir: &Path,
         file: &str,
@@ -178,9 +178,9 @@ impl Table {
         let Some(last_export) = parse(&bytes) else {
             return Ok(());
         };
-        for shown in &last_export.shown {
-            if let Some(grade) = shown.number() {
-                self.history.add(shown, grade);
+        for lms_grade in &last_export.lms_grades {
+            if let Some(grade) = lms_grade.number() {
+                self.history.add(lms_grade, grade);
             }
         }
         Ok(())
@@ -200,9 +200,9 @@ impl Table {
         }
 
         let mut disputes = Vec::new();
-        for (shown, owners) in self.shown.iter().zip(owners) {
+        for (lms_grade, owners) in self.lms_grades.iter().zip(owners) {
             if let [id] = owners[..] {
-                disputes.push((id.clone(), self.history.find_dispute(shown, id)));
+                disputes.push((id.clone(), self.history.find_dispute(lms_grade, id)));
             }
         }
         disputes
@@ -226,36 +226,37 @@ impl Table {
         grade_of: impl Fn(&Row<'_>) -> Points,
     ) {
         let may_overwrite = allowed.contains(&Withheld::Overwrite);
-        for (line, shown) in self.shown.iter().enumerate() {
+        for (line, lms_grade) in self.lms_grades.iter().enumerate() {
             let Some(owner) = recipients.owners[line] else {
                 continue;
             };
 
             // Replacing a grade ends its dispute.
-            let dispute = self.history.find_dispute(shown, &owner.student.id);
-            let may_replace = may_overwrite && !shown.is_locked && recipients.rows[line].is_ok();
+            let dispute = self.history.find_dispute(lms_grade, &owner.student.id);
+            let may_replace =
+                may_overwrite && !lms_grade.is_locked && recipients.row_by_line[line].is_ok();
             recipients.disputes[line] = dispute.filter(|it| !may_replace || it.is_settled(owner));
         }
         if may_overwrite {
             return;
         }
 
-        for (recipient, shown) in recipients.rows.iter_mut().zip(&self.shown) {
+        for (recipient, lms_grade) in recipients.row_by_line.iter_mut().zip(&self.lms_grades) {
             let Ok(row) = recipient else { continue };
             let student = row.student.id.clone();
             let new = grade_of(row).number();
 
-            // `shown` is the grade that the LMS has. That grade is `Foreign` if no export of ours
-            // accounts for it, and `Replaceable` if it is ours or empty.
-            match self.history.standing(shown) {
+            match self.history.standing(lms_grade) {
                 Standing::Outdated => *recipient = Err(Refusal::OutdatedSheet { student }),
-                Standing::Foreign | Standing::Earlier if !shown.agrees_with(new, row) => {
-                    let old = shown.number().unwrap_or_default();
-                    let advice = disputes::advise_on_keeping(old, shown.maximum, row);
+                Standing::GivenByTeacher | Standing::Earlier
+                    if !lms_grade.agrees_with(new, row) =>
+                {
+                    let old = lms_grade.number().unwrap_or_default();
+                    let advice = disputes::advise_on_keeping(old, lms_grade.maximum, row);
                     *recipient = Err(Refusal::ForeignGrade { old, new, advice });
                 }
                 Standing::Withdrawn => *recipient = Err(Refusal::Withdrawn),
-                Standing::Foreign | Standing::Earlier | Standing::Replaceable => {}
+                Standing::GivenByTeacher | Standing::Earlier | Standing::Replaceable => {}
             }
         }
     }
@@ -274,7 +275,7 @@ impl Table {
     ) -> Recipients<'a> {
         // An unowned row stands for an upload that belongs to nobody on the roster.
         let (unowned_rows, student_rows): (Vec<&Row<'_>>, Vec<&Row<'_>>) =
-            rows.iter().partition(|row| row.student.unmatched);
+            rows.iter().partition(|row| row.student.is_unmatched_author);
         let students: Vec<&Student> = student_rows.iter().map(|row| row.student).collect();
         let matches = matching::find_lines(&students, &self.lines);
 
@@ -311,7 +312,7 @@ impl Table {
             });
         }
         Recipients {
-            rows: chosen_rows,
+            row_by_line: chosen_rows,
             disputes: vec![None; owners.len()],
             owners,
             warnings,
@@ -429,7 +430,7 @@ impl Recipients<'_> {
     /// student's attempts in the LMS. Each remark comes with the index of the student in `rows`.
     pub(super) fn conflicts(&self, rows: &[Row<'_>]) -> Vec<(usize, Attention)> {
         let mut remarks = Vec::new();
-        for (line, recipient) in self.rows.iter().enumerate() {
+        for (line, recipient) in self.row_by_line.iter().enumerate() {
             let dispute = self.disputes[line].as_ref();
 
             // The refusal of a teacher's grade says more than its dispute does.
@@ -475,7 +476,7 @@ impl Recipients<'_> {
     ///
     /// The result has the caller's `warnings` first, then the warnings about single lines, and
     /// last the warnings about marks that fit no line.
-    pub(super) fn finish(
+    pub(super) fn render_and_record(
         self,
         table: &Table,
         mut sheet: Sheet,
@@ -486,16 +487,13 @@ impl Recipients<'_> {
         let mut grades = 0;
         let mut unchanged = 0;
 
-        // For each line, `self.rows` has the row of our grades that the line gets, or the reason
-        // for a refusal. `shown` is the grade that the LMS has, which `observe` records in the
-        // history.
-        for (line, recipient) in self.rows.iter().enumerate() {
+        for (line, recipient) in self.row_by_line.iter().enumerate() {
             let name = table.name(line);
-            let shown = &table.shown[line];
+            let lms_grade = &table.lms_grades[line];
 
             // Remember the dispute, so that the student stays listed in later runs.
-            history.set_dispute(shown, self.disputes[line].clone());
-            history.observe(shown);
+            history.set_dispute(lms_grade, self.disputes[line].clone());
+            history.record_lms_grade(lms_grade);
 
             // A refused line keeps the grade that it has in the LMS.
             let row = match recipient {
@@ -510,9 +508,9 @@ impl Recipients<'_> {
 
             // The LMS has this grade already, unless another export was imported after the sheet
             // was downloaded.
-            if shown.agrees_with(grade, row) {
+            if lms_grade.agrees_with(grade, row) {
                 unchanged += 1;
-                if let Some(other) = history.unconfirmed(shown) {
+                if let Some(other) = history.unconfirmed(lms_grade) {
                     warnings.push(format!(
                         "{name}: {other:.2} was exported earlier; if you imported it after this \
                          download, download again"
@@ -522,7 +520,7 @@ impl Recipients<'_> {
             }
 
             grades += 1;
-            history.add(shown, grade);
+            history.add(lms_grade, grade);
             if row.status != Status::Graded {
                 let Row { status, reason, .. } = row;
                 warnings.push(format!("{name}: grade entered, but {status}: {reason}"));
@@ -547,7 +545,7 @@ impl Recipients<'_> {
 fn escape_formulas(sheet: &mut Sheet) {
     for cell in sheet.lines.iter_mut().flatten() {
         if cell != "-" && sheet::number(cell).is_none() {
-            *cell = safe_cell(cell);
+            *cell = escape_cell(cell);
         }
     }
 }

@@ -76,7 +76,7 @@ impl Class {
 
     fn requests_of(&self, upload: &Upload) -> Requests {
         // An upload with damaged results is graded again in any case.
-        self.requests_in(self.record(upload).ok().flatten().as_ref())
+        self.requests_in(self.read_results(upload).ok().flatten().as_ref())
     }
 
     fn requests_in(&self, record: Option<&Record>) -> Requests {

@@ -114,7 +114,7 @@ impl Class {
 
     /// Reads the stored results of `upload`, and returns how complete they are.
     pub fn completion(&self, upload: &Upload) -> Completion {
-        match self.record(upload) {
+        match self.read_results(upload) {
             Ok(Some(record)) => record.completion(),
             Ok(None) => Completion::Missing,
             Err(_) => Completion::Damaged,
@@ -228,9 +228,8 @@ impl Class {
         catalog: &Arc<Catalog>,
         progress: impl Fn(usize),
     ) -> io::Result<()> {
-        // `jobs` is the number of CPUs that may be used. Grade one upload per CPU, plus some spare
-        // uploads. Some exercises mostly sleep or wait, and the exercises of the spare uploads can
-        // then use the idle CPUs.
+        // Grade one upload per CPU, plus some spare uploads. Some exercises mostly sleep or wait,
+        // and the exercises of the spare uploads can then use the idle CPUs.
         let jobs = grader.env.scheduler.jobs();
         let exercises_per_upload = catalog.packages.len().max(1);
         let spare_uploads = (SPARE_EXERCISES_PER_JOB * jobs).div_ceil(exercises_per_upload);

@@ -15,8 +15,8 @@ use crate::{Class, Completion, Upload};
 use moulinette_host::signals;
 
 /// The file that lists, for each task of the current job array, the keys of the uploads to grade.
-const TASKS: &str = "slurm/tasks.json";
-const SCRIPT: &str = "slurm/task.sh";
+const TASKS_FILE: &str = "slurm/tasks.json";
+const SCRIPT_FILE: &str = "slurm/task.sh";
 /// The script that each task runs. The command arrives as arguments, so nothing needs quoting.
 const SCRIPT_TEXT: &str =
     "#!/bin/sh\nexec \"$@\" --task \"$SLURM_ARRAY_TASK_ID\" --jobs \"${SLURM_CPUS_PER_TASK:-1}\"\n";
@@ -51,7 +51,7 @@ enum SlurmError {
     Failed { program: String, stderr: String },
     #[error("Slurm tasks keep failing for {uploads} uploads (logs: `{}/slurm`)", dir.display())]
     KeepsFailing { uploads: usize, dir: PathBuf },
-    #[error("{TASKS} has no task {0}")]
+    #[error("{TASKS_FILE} has no task {0}")]
     NoSuchTask(usize),
 }
 
@@ -118,9 +118,8 @@ impl Slurm<'_> {
             (self.notify)("waiting for the Slurm tasks of an earlier run");
             self.wait_for_tasks(job)?;
 
-            // Those tasks may have finished some uploads. `completion` ranks the stored results
-            // from missing or failed, through provisional, to final. Results that are not final get
-            // another try.
+            // Those tasks may have finished some uploads. Results that are not final get another
+            // try.
             remaining.retain(|upload| job.class.completion(upload) < Completion::Final);
         }
 
@@ -163,11 +162,10 @@ impl Slurm<'_> {
             keys_by_task[index % task_count].push(&upload.key);
         }
 
-        // Each task reads the keys of its uploads from the file `TASKS`. `SCRIPT` runs
-        // `self.command` with the task's number.
+        // A task gets only its number, and looks up its uploads in this file.
         job.class
-            .write(TASKS, &serde_json::to_vec(&keys_by_task)?)?;
-        job.class.write(SCRIPT, SCRIPT_TEXT.as_bytes())?;
+            .write(TASKS_FILE, &serde_json::to_vec(&keys_by_task)?)?;
+        job.class.write(SCRIPT_FILE, SCRIPT_TEXT.as_bytes())?;
 
         let mut sbatch = Command::new("sbatch");
 
@@ -182,7 +180,7 @@ impl Slurm<'_> {
         sbatch.args(["--parsable", "--job-name", &job.name]);
         sbatch.arg(format!("--array=0-{}", task_count - 1));
         sbatch.arg("--chdir").arg(job.dir.join("slurm"));
-        sbatch.arg(job.dir.join(SCRIPT)).args(&self.command);
+        sbatch.arg(job.dir.join(SCRIPT_FILE)).args(&self.command);
 
         Ok(run(&mut sbatch)?.trim().to_owned())
     }
@@ -223,7 +221,7 @@ impl Job<'_> {
 impl Class {
     /// Returns the uploads that one task of the current job array has to grade.
     pub fn task_uploads(&self, task: usize) -> io::Result<Vec<&Upload>> {
-        let json = fs::read(self.dir.join(TASKS))?;
+        let json = fs::read(self.dir.join(TASKS_FILE))?;
         let keys_by_task: Vec<Vec<String>> = serde_json::from_slice(&json)?;
         let keys = keys_by_task.get(task).ok_or(SlurmError::NoSuchTask(task))?;
 

@@ -314,7 +314,7 @@ fn take_in(update: &mut Update, command: &Command, catalog: &Catalog) -> Result<
         None => None,
     };
     let roster = roster_text.map(|text| Roster::parse(text.as_bytes(), &TimeZone::UTC).unwrap());
-    update.class.state.take_in(download, roster);
+    update.class.state.add_and_match(download, roster);
 
     let regrade = command.regrade.map(|(student, _)| student.to_owned());
     update.class.discard_results(regrade.as_slice())

@@ -108,7 +108,7 @@ impl Site {
         if !uploads.is_empty() {
             let parse = |text: &str| Roster::parse(text.as_bytes(), &TimeZone::UTC).unwrap();
             let roster = self.roster.map(parse);
-            update.class.state.take_in(Some(download), roster);
+            update.class.state.add_and_match(Some(download), roster);
         }
 
         update.prepare(&course, &catalog)?;

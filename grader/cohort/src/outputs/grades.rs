@@ -5,7 +5,7 @@ use std::io;
 
 use jiff::tz::TimeZone;
 
-use crate::{Row, Status, Upload, safe_cell};
+use crate::{Row, Status, Upload, escape_cell};
 use moulinette_model::dates;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::points::Points;
@@ -68,7 +68,7 @@ pub(crate) fn render(
         if has_automatic_parts {
             cells.push(mark_cell(row.automatic_part));
         }
-        csv.write_record(cells.iter().map(|cell| safe_cell(cell)))?;
+        csv.write_record(cells.iter().map(|cell| escape_cell(cell)))?;
     }
     csv.into_inner().map_err(csv::IntoInnerError::into_error)
 }

@@ -147,7 +147,7 @@ impl<'a> Reports<'a> {
             return Ok(Some(self.render_notice(submitted_at, text)));
         }
 
-        let mut grading = match class.record(upload)? {
+        let mut grading = match class.read_results(upload)? {
             None => return Ok(None),
             Some(Record::Graded(grading)) => *grading,
             // The grader's own error may quote anything, so only the instructor reads it.

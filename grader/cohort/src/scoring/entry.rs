@@ -123,8 +123,7 @@ impl<'a> Entry<'a> {
     /// Returns this student's result in the form in which `class.json` records it: the status, the
     /// marks, and the keys of the stored files that the marks came from.
     pub(crate) fn outcome(&self, class: &Class) -> Outcome {
-        // `row` is the student's line in the table of grades. A student who awaits hand marks has a
-        // scorecard, but no mark to record.
+        // A student who awaits hand marks has a scorecard, but no mark to record.
         let row = &self.row;
         let mut marks = match &self.card {
             Some(card) if row.mark.is_some() => Marks::from(card),
@@ -147,9 +146,7 @@ impl<'a> Entry<'a> {
             results_key = class.results_key(upload);
         }
 
-        // Record the kinds of attention that the student is listed for. `Withheld` means that the
-        // report hides the hidden checks until the due date. That depends on the current time, so
-        // it is not recorded.
+        // Whether results are withheld depends on the current time, so that is not recorded.
         let mut concerns: BTreeSet<_> = row.attention.iter().map(|item| item.concern).collect();
         concerns.remove(&Concern::Withheld);
 
@@ -161,7 +158,7 @@ impl<'a> Entry<'a> {
             attempts: row.student.attempts.len(),
             upload: upload_key,
             other_files: other_files_key,
-            results: results_key,
+            results_key,
             days_late: row.days_late,
             adjustments: self.card.as_ref().map_or(0, |card| card.adjustments.len()),
         }
@@ -198,8 +195,6 @@ impl<'a> Entry<'a> {
                 continue;
             }
 
-            // `exact` is the exercise's unrounded result, which is rounded here on the course's
-            // scale.
             row.exercises
                 .insert(exercise.id.clone(), card.scale.mark(&exercise.exact));
             if let Some(late) = &exercise.late {

@@ -25,13 +25,10 @@ pub(crate) fn review(scorer: &Scorer<'_>, entry: &mut Entry<'_>) {
     let row = &entry.row;
     let student = row.student;
 
-    // Start from the remarks that were made while matching uploads to students. Each of the
-    // `review` functions below gives one more remark or none.
     let mut items = student.attention.clone();
     items.extend(review_status(row));
     items.extend(review_moodle(row));
 
-    // `card` is the scorecard of the attempt that counts, and `row.attempt` is its number.
     if let Some(card) = &entry.card {
         // Report refused or misplaced files, public signatures that differ from the starter's, and
         // hidden checks that the report leaves out until the due date.
@@ -39,8 +36,6 @@ pub(crate) fn review(scorer: &Scorer<'_>, entry: &mut Entry<'_>) {
         items.extend(card.exercises.iter().filter_map(review_signatures));
         items.extend(review_withholding(scorer.class, card));
         if let Some(number) = row.attempt {
-            // Report doubts about which attempt counts, and about its submission time. `choice` is
-            // the rule, or the instructor's choice, that selected the attempt.
             let choice = scorer.choice(student);
             items.extend(missing_attempts::review(
                 &scorer.class.state,
@@ -53,9 +48,8 @@ pub(crate) fn review(scorer: &Scorer<'_>, entry: &mut Entry<'_>) {
         }
     }
 
-    // Report a section that has no due date. The section comes from the roster, which has no line
-    // for the author of an `unmatched` upload.
-    let has_matched_work = row.attempt.is_some() && !student.unmatched;
+    // The section comes from the roster, which has no line for the author of an unmatched upload.
+    let has_matched_work = row.attempt.is_some() && !student.is_unmatched_author;
     if has_matched_work {
         items.extend(review_section(scorer.catalog, student));
     }
@@ -108,7 +102,7 @@ pub(crate) fn submitted_exercises(entry: &Entry<'_>) -> Vec<ExerciseId> {
 /// Returns a remark if the instructor probably forgot `--assignment`: the class has no assignment,
 /// and all exercises that anybody `submitted` belong to one assignment. The other exercises then
 /// cost every student their points.
-pub(crate) fn review_selection(
+pub(crate) fn review_forgotten_assignment(
     class: &Class,
     catalog: &Catalog,
     submitted: &BTreeSet<ExerciseId>,
@@ -137,17 +131,15 @@ pub(crate) fn review_selection(
 fn review_class(state: &ClassState, catalog: &Catalog) -> Vec<Attention> {
     let mut items = Vec::new();
 
-    // `ignored` has the files and folders of the latest download that belong to no upload.
-    if !state.ignored.is_empty() {
+    if !state.ignored_paths.is_empty() {
         let text = format!(
             "these entries are not uploads: {}; to grade a loose file, move it to STUDENT/EXERCISE/src/lib.rs",
-            state.ignored.join(", ")
+            state.ignored_paths.join(", ")
         );
         items.push(Attention::new(Concern::Ignored, text));
     }
 
-    // `lacking` has the exercises that a new class would grade, and that this class does not. A
-    // class with an assignment needs no remark: if the assignment has gained exercises, this run
+    // A class with an assignment needs no remark: if the assignment has gained exercises, this run
     // has already graded them or failed.
     let lacking = state.lacking_exercises(&catalog.rules);
     if state.assignment.is_none() && !lacking.is_empty() {
@@ -195,12 +187,13 @@ fn review_class(state: &ClassState, catalog: &Catalog) -> Vec<Attention> {
 
 /// Returns whether the latest roster lists `student`, or the latest download has their work.
 fn is_in_latest_input(state: &ClassState, student: &Student) -> bool {
-    let is_listed =
-        state.roster.is_some() && !student.unmatched && !state.unlisted.contains(&student.id);
+    let is_listed = state.roster.is_some()
+        && !student.is_unmatched_author
+        && !state.unlisted.contains(&student.id);
     let has_current_upload = student
         .attempts
         .iter()
-        .any(|attempt| state.upload_of(attempt).is_current);
+        .any(|attempt| state.upload_of(attempt).is_in_latest_download);
     is_listed || has_current_upload
 }
 

@@ -9,7 +9,7 @@ use super::Compared;
 use super::copydetect::Side;
 use super::corpus::{Author, Corpus};
 use moulinette_model::dates;
-use moulinette_report::class::layout::{column, document, share, text};
+use moulinette_report::class::layout::{document, share, sortable_heading, text};
 
 /// The most authors that are named for each of two similar solutions.
 const MAX_NAMES: usize = 3;
@@ -81,7 +81,11 @@ fn identical(results: &[Compared]) -> Markup {
     html! {
         div.scroll.short {
             table id="identical" {
-                thead { tr { (column("Exercise")) (column("Copies")) (column("Authors")) } }
+                thead { tr {
+                    (sortable_heading("Exercise"))
+                    (sortable_heading("Copies"))
+                    (sortable_heading("Authors"))
+                } }
                 tbody {
                     @for result in results {
                         @for authors in result.identical() {
@@ -116,9 +120,6 @@ fn ranking(results: &[Compared]) -> Markup {
     let mut pairs = Vec::new();
     for Compared { corpus, comparison } in results {
         for (rank, sides) in comparison.pairs.iter().enumerate() {
-            // A pair has two sides, which are solutions. The `share` of each is the fraction of its
-            // code that the other has too, and the similarity is their mean. `side.document` is the
-            // solution's number in the corpus.
             pairs.push(RankedPair {
                 similarity: sides[0].share.midpoint(sides[1].share),
                 corpus,
@@ -134,7 +135,13 @@ fn ranking(results: &[Compared]) -> Markup {
         div.scroll {
             table id="pairs" {
                 thead {
-                    tr { (column("Similarity")) (column("Exercise")) (column("First")) (column("Second")) th { "Code" } }
+                    tr {
+                        (sortable_heading("Similarity"))
+                        (sortable_heading("Exercise"))
+                        (sortable_heading("First"))
+                        (sortable_heading("Second"))
+                        th { "Code" }
+                    }
                 }
                 tbody {
                     @for pair in pairs {

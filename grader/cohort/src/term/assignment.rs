@@ -24,7 +24,7 @@ mod free_days;
 mod recorded;
 
 /// An assignment of the term, with the class that holds its marks.
-pub(super) struct Graded {
+pub(super) struct GradedAssignment {
     /// The name of the assignment, or the name of the directory if the class has no assignment.
     pub(super) name: String,
     pub(super) class: Class,
@@ -41,7 +41,7 @@ pub(super) struct Graded {
     catalog: Option<Catalog>,
 }
 
-impl Graded {
+impl GradedAssignment {
     /// Reads the class directory `dir`, which was graded with `course`, as one assignment of a
     /// term. Fails if the class's stored rubrics do not fit `course`.
     pub(super) fn open(dir: &Path, course: &Course) -> Result<Self, CohortError> {
@@ -62,8 +62,6 @@ impl Graded {
             None => folder.file_name().unwrap_or_default().display().to_string(),
         };
 
-        // `decisions` holds the adjustments, choices and excuses of `adjustments.toml`. The
-        // `disputes` below are grades that teachers gave in the LMS and that differ from the marks.
         let decisions = adjustments::parse(&class, rules.scale)?;
         Ok(Self {
             name,
@@ -92,7 +90,7 @@ impl Graded {
 
     /// Returns a remark for each file that was edited since the marks were recorded, and for each
     /// upload that belongs to no student.
-    pub(super) fn review(&self) -> Result<Vec<Attention>, CohortError> {
+    pub(super) fn review_edits_and_uploads(&self) -> Result<Vec<Attention>, CohortError> {
         let rescore = advise!("rescore {} --apply", self.class.dir.display());
         let mut notes = Vec::new();
         for file in self.class.unapplied_edits()? {
@@ -101,7 +99,7 @@ impl Graded {
         }
 
         for student in &self.class.state.students {
-            if student.unmatched
+            if student.is_unmatched_author
                 && let Some(upload) = &student.upload
             {
                 let text = format!(

@@ -157,8 +157,7 @@ impl<'a> MarkFile<'a> {
         let sheet = Sheet::parse_leniently(&bytes).map_err(|error| invalid(error.into()))?;
 
         // The rows identify students in the same way as the lines of a roster, so the roster's
-        // parser reads them. `lines` gets the valid rows, and `sheet_indices` the position of each
-        // in the file.
+        // parser reads them.
         let mut sheet_indices = Vec::new();
         let mut lines = Vec::new();
         for (index, line) in roster::parse_each_line(&sheet, &TimeZone::UTC).map_err(invalid)? {
@@ -258,7 +257,7 @@ impl<'a> MarkFile<'a> {
                 category: external.category.clone().unwrap_or_default(),
                 weight: external.weight,
                 source: self.path.display().to_string(),
-                state: None,
+                state_number: None,
             },
             work,
         }
@@ -276,8 +275,7 @@ impl<'a> MarkFile<'a> {
     ) -> Result<Work, NoMark> {
         let line = self.sheet.line_numbers[position];
 
-        // `cut_lines` lists the rows that had more cells than the file has headings.
-        if self.sheet.cut_lines.contains(&position) {
+        if self.sheet.lines_with_extra_cells.contains(&position) {
             return Err(NoMark::ExtraCells { line });
         }
 
@@ -329,8 +327,6 @@ fn match_people(people: &[Person], lines: &[Line]) -> Vec<Result<usize, NoMark>>
 
     let students: Vec<&Student> = students.iter().collect();
 
-    // For each student, `matches` has the indices of the lines that certainly fit, or a failure
-    // that lists the lines that might fit.
     let matches = matching::find_lines(&students, lines);
 
     // Count the people who match each line.

@@ -13,7 +13,7 @@ use crate::disk::ledger::{Writer, describe_copy};
 use crate::outputs::{GRADES, PAGE};
 use crate::outputs::{grades, page};
 use crate::scoring::entry;
-use crate::{Attention, CohortError, Concern, Row, Student, safe_cell};
+use crate::{Attention, CohortError, Concern, Row, Student, escape_cell};
 use moulinette_model::locale;
 use moulinette_model::points::Points;
 use moulinette_model::term::{Category, Statement, Work};
@@ -47,14 +47,14 @@ impl Term {
             source,
         })?;
 
-        // The writer needs the paths of all outputs in advance. It copies the files that the
-        // instructor has edited, and lists each file with its copy in `kept`.
+        // The writer needs all paths in advance, to back up the files that the instructor has
+        // edited.
         let mut planned = BTreeSet::from([GRADES, PAGE].map(str::to_owned));
         for row in &totals.rows {
             planned.insert(row.student.statement_path());
         }
         let writer = Writer::begin(dir, planned, |_, _| false)?.without_sync();
-        for (file, copy) in &writer.kept {
+        for (file, copy) in &writer.backups {
             let note = Attention::new(Concern::Ignored, describe_copy(file, copy));
             totals.attention.insert(note, Vec::new());
         }
@@ -84,7 +84,7 @@ impl Term {
         }
         let categories = &self.rules.term.categories;
         for category in categories {
-            headings.push(safe_cell(&format!("{} (mean)", category.name)));
+            headings.push(escape_cell(&format!("{} (mean)", category.name)));
         }
         headings.extend(TRAILING_HEADINGS.map(str::to_owned));
 
@@ -92,7 +92,7 @@ impl Term {
         csv.write_record(headings)?;
         for (row, statement) in totals.rows.iter().zip(&totals.statements) {
             let cells = grade_cells(row, statement, categories);
-            csv.write_record(cells.iter().map(|cell| safe_cell(cell)))?;
+            csv.write_record(cells.iter().map(|cell| escape_cell(cell)))?;
         }
         csv.into_inner().map_err(csv::IntoInnerError::into_error)
     }
@@ -126,7 +126,7 @@ fn assignment_heading(name: &str) -> String {
     if LEADING_HEADINGS.contains(&name) || TRAILING_HEADINGS.contains(&name) {
         format!("{name} (assignment)")
     } else {
-        safe_cell(name)
+        escape_cell(name)
     }
 }
 
@@ -147,9 +147,6 @@ fn grade_cells(row: &Row<'_>, statement: &Statement, categories: &[Category]) ->
             .unwrap_or_default(),
     ];
 
-    // Each of `statement.entries` is an assignment or an external mark, such as an exam, and gets
-    // one cell. Also collect the names of the entries that were dropped as lowest marks, or
-    // excused.
     let mut dropped = Vec::new();
     let mut excused = Vec::new();
     for entry in &statement.entries {

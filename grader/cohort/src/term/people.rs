@@ -14,7 +14,7 @@ pub(super) struct Person {
     /// The student's ID, name and email address, with a remark if the identity is uncertain.
     pub(super) student: Student,
     /// For each class, the student's index in that class, or `None` if the class lacks the student.
-    pub(super) places: Vec<Option<usize>>,
+    pub(super) index_by_class: Vec<Option<usize>>,
     /// Whether a class that lacks this student may have them under another identity.
     pub(super) is_doubtful: bool,
 }
@@ -24,7 +24,7 @@ pub(super) struct Person {
 struct Record<'a> {
     student: &'a Student,
     /// The index among the students of the class, or `None` if the student was removed from it.
-    place: Option<usize>,
+    index_in_class: Option<usize>,
 }
 
 /// One person as each class of the term lists them, with an element per class. The element is
@@ -39,12 +39,9 @@ type Records<'a> = Vec<Option<Record<'a>>>;
 pub(super) fn join(classes: &[&ClassState], notes: &mut Vec<Attention>) -> Vec<Person> {
     let mut enrolled = Vec::new();
 
-    // `link` groups the students of all classes by person. `records` has an element per class: the
-    // person as listed in that class, if at all. `place` is the person's index among the students
-    // of the class, or `None` if the person was removed.
-    for records in linking::link(classes) {
+    for records in linking::group_by_person(classes) {
         if let Some(last) = records.iter().flatten().next_back()
-            && last.place.is_none()
+            && last.index_in_class.is_none()
         {
             let text = format!(
                 "{} was removed from their last class, and is left out",
@@ -60,8 +57,6 @@ pub(super) fn join(classes: &[&ClassState], notes: &mut Vec<Attention>) -> Vec<P
     // holder then keeps the ID, and the earlier holder gets a form such as `ada-2`.
     enrolled.sort_by_key(|records| records.iter().rev().position(Option::is_some));
 
-    // For each person, `doubts` has a remark if the person may be the same as somebody in another
-    // class.
     let doubts = lookalikes::find(&enrolled);
 
     let mut used_ids = BTreeSet::new();
@@ -75,13 +70,13 @@ pub(super) fn join(classes: &[&ClassState], notes: &mut Vec<Attention>) -> Vec<P
         if let Some(remark) = doubt {
             student.attention.push(remark);
         }
-        let places = records
+        let index_by_class = records
             .iter()
-            .map(|record| record.as_ref()?.place)
+            .map(|record| record.as_ref()?.index_in_class)
             .collect();
         people.push(Person {
             student,
-            places,
+            index_by_class,
             is_doubtful,
         });
     }
@@ -142,7 +137,6 @@ fn merge(records: &Records<'_>) -> Student {
         student.upload.clone_from(&primary.upload);
     }
 
-    // `Unsubmitted` means that the student uploaded files to Moodle but never pressed "Submit".
     if sources
         .iter()
         .any(|source| source.has_concern(Concern::Unsubmitted))

@@ -1,7 +1,7 @@
 //! Finds the `course.toml` of a term, and compares it with the `course.toml` of each class.
 
 use super::TermError;
-use super::assignment::Graded;
+use super::assignment::GradedAssignment;
 use crate::class::setting_change::Change;
 use crate::class::state_diff;
 use crate::{Attention, Concern};
@@ -25,7 +25,7 @@ const PATH: &str = "rubrics/course.toml";
 /// `--rubrics`, the class's own file, or the course's file. Fails unless all classes then agree on
 /// the settings that the total depends on.
 pub(super) fn resolve(
-    assignments: &[Graded],
+    assignments: &[GradedAssignment],
     edited: &Course,
 ) -> Result<(CourseRules, Vec<Attention>), TermError> {
     let mut rules_by_class = Vec::new();
@@ -34,14 +34,12 @@ pub(super) fn resolve(
         // Fail if an earlier class is for the same assignment.
         require_new_assignment(graded, &assignments[..index])?;
 
-        // `apply_own` puts the rubric files that the class has its own versions of into `course`,
-        // but keeps the files from `--rubrics`.
         let mut course = edited.clone();
         graded
             .class
             .state
             .rubrics
-            .apply_own(&mut course, &graded.class.dir);
+            .override_course_rubrics(&mut course, &graded.class.dir);
         let rules = read_rules(&course)?;
         let course_toml_label = course.label(PATH);
 
@@ -50,7 +48,7 @@ pub(super) fn resolve(
         require_class_fits_rules(graded, &rules, &course_toml_label)?;
 
         // A class keeps its recorded marks, so report each edit of the rubrics that those marks do
-        // not reflect. `remedy` tells the instructor how to bring the marks up to date.
+        // not reflect.
         let changes = state_diff::in_course(&graded.class.state, &course);
         let remedy = describe_remedy(graded, &changes, &rules);
         notes.extend(report_unapplied_changes(graded, &changes, &remedy));
@@ -78,7 +76,10 @@ pub(super) fn resolve(
 }
 
 /// Fails if one of the `earlier` classes is for the same assignment.
-fn require_new_assignment(graded: &Graded, earlier: &[Graded]) -> Result<(), TermError> {
+fn require_new_assignment(
+    graded: &GradedAssignment,
+    earlier: &[GradedAssignment],
+) -> Result<(), TermError> {
     let Some(other) = earlier.iter().find(|other| other.name == graded.name) else {
         return Ok(());
     };
@@ -93,7 +94,7 @@ fn require_new_assignment(graded: &Graded, earlier: &[Graded]) -> Result<(), Ter
 /// scale than the class's marks. `file` is the path of the `course.toml` with these rules, for
 /// messages.
 fn require_class_fits_rules(
-    graded: &Graded,
+    graded: &GradedAssignment,
     rules: &CourseRules,
     file: &str,
 ) -> Result<(), TermError> {
@@ -124,7 +125,7 @@ fn require_class_fits_rules(
 }
 
 /// Fails if the term has categories, and the assignment of the class has no category.
-fn require_category(graded: &Graded, rules: &CourseRules) -> Result<(), TermError> {
+fn require_category(graded: &GradedAssignment, rules: &CourseRules) -> Result<(), TermError> {
     let name = &graded.name;
     if rules.term.categories.is_empty() || rules.assignment_category(name).is_some() {
         return Ok(());
@@ -136,7 +137,7 @@ fn require_category(graded: &Graded, rules: &CourseRules) -> Result<(), TermErro
 
 /// Returns the advice on how to bring the class's marks up to date. `changes` are the settings that
 /// the marks do not reflect, and `rules` are the rules with those changes.
-fn describe_remedy(graded: &Graded, changes: &[Change], rules: &CourseRules) -> String {
+fn describe_remedy(graded: &GradedAssignment, changes: &[Change], rules: &CourseRules) -> String {
     let state = &graded.class.state;
     let assigned = state.assigned_exercises(rules);
     let marked = graded.class.exercises();
@@ -149,10 +150,9 @@ fn describe_remedy(graded: &Graded, changes: &[Change], rules: &CourseRules) -> 
         );
     }
 
-    // `rescore` needs `--confirm` to remove an exercise, or to return a setting to a value that it
-    // had earlier (`superseded`).
+    // `rescore` needs `--confirm` to remove an exercise, or to return to an earlier value.
     let drops_exercise = marked.iter().any(|id| !assigned.contains(id));
-    let undoes_change = changes.iter().any(|it| it.undoes(&state.superseded));
+    let undoes_change = changes.iter().any(|it| it.undoes(&state.superseded_values));
     if drops_exercise || undoes_change {
         return format!("run `{}`", advise!("rescore {} --apply --confirm", dir));
     }
@@ -161,7 +161,11 @@ fn describe_remedy(graded: &Graded, changes: &[Change], rules: &CourseRules) -> 
 
 /// Returns a remark for each of `changes`, the edits of the course that the class's marks do not
 /// reflect yet. Each remark ends with `remedy`, and keeps the term's totals from being final.
-fn report_unapplied_changes(graded: &Graded, changes: &[Change], remedy: &str) -> Vec<Attention> {
+fn report_unapplied_changes(
+    graded: &GradedAssignment,
+    changes: &[Change],
+    remedy: &str,
+) -> Vec<Attention> {
     // A change of the assignment's exercises is left to `report_other_exercises`.
     let exercises_key = format!("assignment.{}.exercises", graded.name);
 
@@ -177,7 +181,11 @@ fn report_unapplied_changes(graded: &Graded, changes: &[Change], remedy: &str) -
 
 /// Returns a remark if the class `graded` has marks for other exercises than its assignment lists
 /// in `rules`. `remedy` is the advice on how to update the marks.
-fn report_other_exercises(graded: &Graded, rules: &CourseRules, remedy: &str) -> Option<Attention> {
+fn report_other_exercises(
+    graded: &GradedAssignment,
+    rules: &CourseRules,
+    remedy: &str,
+) -> Option<Attention> {
     let assignment = rules.assignment(graded.class.state.assignment.as_ref()?)?;
     let mut assigned = assignment.exercises.clone();
     assigned.sort();
@@ -192,8 +200,8 @@ fn report_other_exercises(graded: &Graded, rules: &CourseRules, remedy: &str) ->
         names.join(", ")
     );
 
-    // `assigned_exercises` respects exercises that the instructor chose with `--exercise`. If that
-    // choice explains the difference, the marks are final and the remark only informs.
+    // If the instructor's `--exercise` explains the difference, the marks are final and the remark
+    // only informs.
     let mut expected = graded.class.state.assigned_exercises(rules);
     expected.sort();
     if expected == marked {
@@ -208,7 +216,7 @@ fn report_other_exercises(graded: &Graded, rules: &CourseRules, remedy: &str) ->
 /// totals. `rules_by_class` has an element for each of `assignments`.
 fn require_agreement(
     mut rules_by_class: Vec<CourseRules>,
-    assignments: &[Graded],
+    assignments: &[GradedAssignment],
 ) -> Result<CourseRules, TermError> {
     let Some(last_rules) = rules_by_class.pop() else {
         return Err(TermError::NoClasses);
@@ -233,7 +241,7 @@ fn require_agreement(
 fn first_difference(
     a: &CourseRules,
     b: &CourseRules,
-    assignments: &[Graded],
+    assignments: &[GradedAssignment],
 ) -> Option<&'static str> {
     let weights_differ = assignments
         .iter()

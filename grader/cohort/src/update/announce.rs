@@ -146,10 +146,9 @@ fn list_causes(
 ) -> Vec<String> {
     let mut causes = Vec::new();
 
-    // If an upload was graded again, the key `results`, under which its results are stored, usually
-    // differs. But a provisional result is graded again under the same key. So if the old mark was
-    // provisional and no setting changed, assume that the upload was graded again.
-    let has_new_results = old.results != new.results;
+    // A new grading usually has a new key, but a provisional result is graded again under the same
+    // key. So if the old mark was provisional and no setting changed, assume a new grading.
+    let has_new_results = old.results_key != new.results_key;
     let was_provisional_retried = old.status == Status::Provisional && changes.is_empty();
 
     if old.attempt != new.attempt {

@@ -26,8 +26,7 @@ impl Update {
     /// [`Self::finish`] would change, and the number of students whose work would be left without a
     /// mark.
     pub fn preview(&self, catalog: &Catalog) -> Result<(String, usize), CohortError> {
-        // `doubts` has a line for each hand mark or adjustment that cannot be applied yet.
-        let (marks, doubts) = self.compute_marks(catalog)?;
+        let (marks, unapplied_decisions) = self.compute_marks(catalog)?;
 
         // Describe the changed settings and marks, and the changes that need `--confirm`.
         let mut text = announce::describe(&self.class.state, &marks, &self.changes).details;
@@ -44,10 +43,9 @@ impl Update {
             text += &format!("\n{}", self.describe_unconverted());
         }
 
-        // List the gaps, which are students whose work would get no mark, followed by the `doubts`.
         let gaps = self.describe_gaps(&marks);
-        if !gaps.is_empty() || !doubts.is_empty() {
-            let lines = [gaps.as_slice(), doubts.as_slice()].concat();
+        if !gaps.is_empty() || !unapplied_decisions.is_empty() {
+            let lines = [gaps.as_slice(), unapplied_decisions.as_slice()].concat();
             text += &format!("\nNeeds attention:\n{}", lines.join("\n"));
         }
         Ok((text, gaps.len()))
@@ -137,12 +135,10 @@ impl Update {
 
         // A new class has no `class.json` yet. Write that file before the first state of the
         // history, since a history alone would look like a class that has lost its `class.json`.
-        if self.saved.is_none() {
+        if self.saved_state.is_none() {
             self.save()?;
         }
 
-        // `same_work_since` is the earliest state in which markers would see the same work as now.
-        // Move it to the new state if an upload, a criterion's maximum or the roster has changed.
         if self.changes_work_to_mark(&marks) {
             self.class.state.same_work_since = self.next_state()?;
         }
@@ -152,7 +148,7 @@ impl Update {
 
         // The marks now reflect all changed settings, so none is left to announce.
         self.class.state.marks = marks;
-        self.class.state.unannounced = None;
+        self.class.state.unannounced_changes = None;
 
         // Set each student's upload and submission time to those of the attempt that was marked.
         self.class.state.select_attempts();
@@ -220,7 +216,7 @@ impl Update {
         let scorer = Scorer::new(class, catalog)?;
 
         let mut marks = BTreeMap::new();
-        let mut doubts = Vec::new();
+        let mut unapplied_decisions = Vec::new();
         let mut withdrawn = Vec::new();
 
         // The first closure scores students in parallel, and the second gets the results in order.
@@ -239,15 +235,17 @@ impl Update {
                 let id = &row.student.id;
                 for item in &row.attention {
                     if item.concern == Concern::Decision {
-                        doubts.push(format!("  {}: {id}: {}", item.concern, item.text));
+                        unapplied_decisions
+                            .push(format!("  {}: {id}: {}", item.concern, item.text));
                     }
                 }
 
-                // `describe_unread` finds an exercise that was added to the class after the attempt
-                // was stored. A mark without that exercise is wrong, so withdrawing the mark needs
-                // no confirmation.
+                // A mark that lacks an added exercise is wrong, so withdrawing it needs no
+                // confirmation.
                 let lacks_added_exercise = match outcome.attempt {
-                    Some(number) => scorer.describe_unread(row.student, number).is_some(),
+                    Some(number) => scorer
+                        .describe_missing_exercise(row.student, number)
+                        .is_some(),
                     None => false,
                 };
                 if let Some(recorded) = class.state.marks.get(id)
@@ -262,7 +260,7 @@ impl Update {
         )?;
 
         if withdrawn.is_empty() || self.confirmed {
-            return Ok((marks, doubts));
+            return Ok((marks, unapplied_decisions));
         }
         Err(ResultsError::MarksWouldBeLost {
             dir: class.dir.clone(),

@@ -58,7 +58,7 @@ impl Update {
     ) -> Result<(), CohortError> {
         // The authors of the decisions cannot have seen the uploads that this run adds, so use the
         // state from before the run.
-        let before_this_run = match &self.saved {
+        let before_this_run = match &self.saved_state {
             Some(_) if self.is_restoring() => &self.class.state.clone(),
             Some(saved) => saved,
             None => &ClassState::default(),

@@ -35,7 +35,7 @@ impl Update {
         self.set_settings(first.state.settings.clone())?;
         let merged = &mut self.class.state;
         merged.has_named_exercises = first.state.has_named_exercises;
-        let is_new_class = self.saved.is_none();
+        let is_new_class = self.saved_state.is_none();
         if is_new_class {
             merged.language = first.state.language;
             merged.requires_completions = first.state.requires_completions;
@@ -50,13 +50,12 @@ impl Update {
         }
 
         // The latest download and roster are the same in all directories, so they are added only
-        // once. `take_in` adds them as the command `cohort` would, and matches the uploads with
-        // students.
+        // once.
         let download = Download {
             uploads: current_uploads(&first.state).cloned().collect(),
-            ignored: first.state.ignored.clone(),
+            ignored: first.state.ignored_paths.clone(),
         };
-        merged.take_in(Some(download), first.state.latest_roster());
+        merged.add_and_match(Some(download), first.state.latest_roster());
 
         // Copy the stored uploads and results. Hand marks and adjustments are not merged, and only
         // get a note.
@@ -87,8 +86,14 @@ impl Update {
         // A course keeps the first replacement that it is offered for a file. So the parts' own
         // files come first, then the class's own files, and last the files that the parts took
         // from their course.
-        first.state.rubrics.apply_own(course, &first.dir);
-        self.class.state.rubrics.apply_own(course, &self.class.dir);
+        first
+            .state
+            .rubrics
+            .override_course_rubrics(course, &first.dir);
+        self.class
+            .state
+            .rubrics
+            .override_course_rubrics(course, &self.class.dir);
         first.state.rubrics.apply_all(course, &first.dir);
         Ok(())
     }
@@ -97,8 +102,7 @@ impl Update {
     /// the merged class lacks: adjustments, markers' files and the sheet of hand marks. These files
     /// are never merged automatically.
     fn note_unused_files(&mut self, part: &Class) -> io::Result<()> {
-        // "Their" files are those of `part`, and "our" files those of the merged class. The sheet
-        // matters only if somebody has filled in a cell.
+        // The sheet matters only if somebody has filled in a cell.
         let sheet_path = part.dir.join(HAND_MARKS);
         let their_sheet = storage::read(&sheet_path)?.unwrap_or_default();
         let is_filled_in = hand_sheet::is_filled_in(&their_sheet);
@@ -203,20 +207,20 @@ fn add_earlier_uploads(merged: &mut ClassState, part: &ClassState) {
     let mut number_in_merged = merged.next_download() - 1;
     let mut number_in_part = None;
     for upload in &part.uploads {
-        if upload.is_current || upload.error.is_some() {
+        if upload.is_in_latest_download || upload.error.is_some() {
             continue;
         }
         if merged.uploads.iter().any(|known| known.is_same(upload)) {
             continue;
         }
 
-        let starts_another_download = number_in_part != Some(upload.download);
+        let starts_another_download = number_in_part != Some(upload.download_number);
         if starts_another_download {
-            number_in_part = Some(upload.download);
+            number_in_part = Some(upload.download_number);
             number_in_merged += 1;
         }
         merged.uploads.push(Upload {
-            download: number_in_merged,
+            download_number: number_in_merged,
             ..upload.clone()
         });
     }
@@ -243,7 +247,7 @@ fn copy_results(part: &Class, merged: &Class) -> Result<(), CohortError> {
         merged.store_other_files(&part.other_files(&upload.other_files)?)?;
 
         let is_same_grading = part.results_key(upload) == merged.results_key(upload);
-        if is_same_grading && let Some(record) = part.record(upload)? {
+        if is_same_grading && let Some(record) = part.read_results(upload)? {
             merged.improve(upload, &record)?;
         }
     }
@@ -252,7 +256,10 @@ fn copy_results(part: &Class, merged: &Class) -> Result<(), CohortError> {
 
 /// Returns the uploads of the latest download.
 fn current_uploads(state: &ClassState) -> impl Iterator<Item = &Upload> {
-    state.uploads.iter().filter(|upload| upload.is_current)
+    state
+        .uploads
+        .iter()
+        .filter(|upload| upload.is_in_latest_download)
 }
 
 fn has_current_upload(state: &ClassState, upload: &Upload) -> bool {

@@ -30,12 +30,10 @@ impl Update {
     /// Without `--confirm`, also fails if the update would undo an earlier change, or if the scale
     /// of the marks changes while an adjustment keeps its number.
     pub fn prepare(&mut self, course: &Course, catalog: &Catalog) -> Result<(), CohortError> {
-        // Check that the roster and the course fit the class. `self.saved` is the state before this
-        // update, and `renumbering::check` fails if a student's ID would pass to another person.
         if !self.is_restoring()
-            && let Some(saved) = &self.saved
+            && let Some(saved) = &self.saved_state
         {
-            renumbering::check(saved, &self.class.state, self.confirmed)
+            renumbering::refuse_reassigned_ids(saved, &self.class.state, self.confirmed)
                 .map_err(UpdateError::from)?;
         }
         self.require_same_checks(course, catalog)?;
@@ -96,8 +94,8 @@ impl Update {
     /// Fails if both the assignment and the exercises change, because the run is then probably
     /// meant for another class directory.
     fn take_over_exercises(&mut self, catalog: &Catalog) -> Result<(), UpdateError> {
-        // `saved` is the state before this update. Restoring an earlier state may change anything.
-        if let Some(saved) = &self.saved
+        // Restoring an earlier state may change anything.
+        if let Some(saved) = &self.saved_state
             && !self.is_restoring()
             && saved.assignment.is_some()
             && saved.assignment != catalog.rules.selected_assignment
@@ -161,27 +159,26 @@ impl Update {
     /// `hand-marks.csv`. Changes that need `--confirm` also go into `self.undone` or
     /// `self.unconverted`.
     ///
-    /// Adds each replaced value to the state's `superseded`, so that a later return to an old value
-    /// is noticed.
+    /// Adds each replaced value to the state's `superseded_values`, so that a later return to an
+    /// old value is noticed.
     fn compare_with_saved(&mut self, course: &Course, sheet: &HandSheet) {
         let state = &self.class.state;
         let mut new_changes = Vec::new();
-        if let Some(saved) = &self.saved {
+        if let Some(saved) = &self.saved_state {
             new_changes.extend(state_diff::between(saved, state));
             new_changes.extend(marking::list_changes(saved, &self.class, sheet));
         }
 
-        // Two things need confirmation. The first is a change that undoes an earlier one, for
-        // example by returning to a `superseded` value, which the setting had before.
+        // Two things need confirmation. The first is a change that undoes an earlier change.
         self.undone = new_changes
             .iter()
-            .filter(|change| change.undoes(&state.superseded))
+            .filter(|change| change.undoes(&state.superseded_values))
             .cloned()
             .collect();
 
         // The second is an adjustment that keeps its number although the scale of the marks
         // changes, say from 100 to 20. A restored state brings its own scale and adjustments.
-        self.unconverted = match &self.saved {
+        self.unconverted = match &self.saved_state {
             Some(saved) if !self.is_restoring() => {
                 state_diff::unconverted_adjustments(saved, state)
             }
@@ -193,12 +190,17 @@ impl Update {
         let changes_from_course = self.find_departures_from(course);
         for change in new_changes.iter().chain(&changes_from_course) {
             let old_value = (change.setting(), change.old.clone());
-            self.class.state.superseded.insert(old_value);
+            self.class.state.superseded_values.insert(old_value);
         }
 
         // An earlier run may have been interrupted after it saved its changes, and before it showed
         // them to the instructor. Include those changes.
-        self.changes = self.class.state.unannounced.clone().unwrap_or_default();
+        self.changes = self
+            .class
+            .state
+            .unannounced_changes
+            .clone()
+            .unwrap_or_default();
         self.changes.extend(new_changes);
     }
 
@@ -209,7 +211,7 @@ impl Update {
         let mut departures = Vec::new();
         for (name, text) in state.rubrics.files() {
             let is_new = self
-                .saved
+                .saved_state
                 .as_ref()
                 .is_none_or(|saved| saved.rubrics.text(name) != text);
             if is_new {

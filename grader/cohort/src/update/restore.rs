@@ -25,16 +25,9 @@ impl Update {
             Err(_) => recover_state(dir, &earlier)?,
         };
 
-        // Take the contents of the class from the earlier state. Keep the current marks, so that
-        // the restored marks can later be compared with them and announced like any other change.
-        // Also keep the other fields that track the history:
-        //
-        // - `revision` and `same_work_since`, which hold numbers of states
-        // - `unannounced`, the changes that the instructor has not seen yet
-        // - `superseded`, the values that settings had earlier
-        //
-        // `hand-marks.csv` is not restored, so also keep the judgements of the cells that were
-        // filled in later. A judgement says which version of the work a cell is for.
+        // Keep the current marks and the fields that track the history, so that the restored marks
+        // are announced like any other change. `hand-marks.csv` is not restored, so also keep the
+        // judgements of the cells that were filled in later.
         let mut judgements = current.judgements.clone();
         judgements.extend(earlier.judgements.clone());
         let state = ClassState {
@@ -44,9 +37,9 @@ impl Update {
             first_final_report: current.first_final_report,
             same_work_since: current.same_work_since,
             revision: current.revision.clone(),
-            unannounced: current.unannounced.clone(),
+            unannounced_changes: current.unannounced_changes.clone(),
             marks: current.marks.clone(),
-            superseded: current.superseded.clone(),
+            superseded_values: current.superseded_values.clone(),
             ..earlier
         };
         let class = Class {
@@ -93,6 +86,6 @@ fn recover_state(dir: &Path, fallback: &ClassState) -> io::Result<ClassState> {
     let mut state = latest.unwrap_or_else(|| fallback.clone());
 
     // Mark the state as unfinished, so that the update writes `class.json` even if nothing changes.
-    state.unannounced = Some(Vec::new());
+    state.unannounced_changes = Some(Vec::new());
     Ok(state)
 }

@@ -41,8 +41,6 @@ impl Update {
             return Ok(None);
         };
 
-        // If the instructor has edited an earlier copy, `write_export` backs up that file first,
-        // and returns a note that says where.
         if let Some(note) = write_export(&self.class.dir, FILE, &sheet.render()?)? {
             self.note(Concern::Ignored, note);
         }

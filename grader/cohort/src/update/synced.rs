@@ -55,18 +55,25 @@ impl Update {
         let state = &mut self.class.state;
         state.first_final_report = state.first_final_report.or(news.first_final_report);
 
-        let saved = self.saved.as_ref().expect("`sync` creates the class first");
+        let saved = self
+            .saved_state
+            .as_ref()
+            .expect("`sync` creates the class first");
         let state = &self.class.state;
-        self.changes = saved.unannounced.clone().unwrap_or_default();
+        self.changes = saved.unannounced_changes.clone().unwrap_or_default();
         self.changes.extend(state_diff::between(saved, state));
         self.follow_online_grades(&catalog.rules)?;
 
-        let saved = self.saved.as_ref().expect("`sync` creates the class first");
+        let saved = self
+            .saved_state
+            .as_ref()
+            .expect("`sync` creates the class first");
         let (marks, changed) = self.score_news(saved, news.concerned.clone(), catalog)?;
 
         // The ledger is for another state if a run was killed while it wrote the outputs.
         let ledger = Ledger::read(&self.class.dir);
-        let is_interrupted = saved.unannounced.is_some() || ledger.state != saved.revision.number;
+        let is_interrupted =
+            saved.unannounced_changes.is_some() || ledger.state != saved.revision.number;
         let changes_since_page = ledger.page_lacks + changed.len();
         let is_page_due =
             news.needs_page || changes_since_page * STUDENTS_PER_CHANGE >= marks.len();
@@ -271,7 +278,7 @@ impl ClassState {
             .cloned()
             .expect("the upload is from Moodle");
         let mut previous = Vec::from_iter(self.uploads.iter_mut().filter(|old| {
-            old.is_current
+            old.is_in_latest_download
                 && old
                     .stamp()
                     .is_some_and(|it| it.owner == stamp.owner && *it != stamp)
@@ -322,20 +329,21 @@ impl ClassState {
                 old.stamp() == Some(&stamp) && old.found.version == upload.found.version
             };
             if let Some(known) = self.uploads.iter_mut().find(is_same) {
-                let is_current = known.is_current;
+                let is_current = known.is_in_latest_download;
                 known.read_again(upload);
-                known.is_current = is_current;
+                known.is_in_latest_download = is_current;
                 continue;
             }
 
             if last_stamp.as_ref() != Some(&stamp) {
                 download += 1;
                 for old in &mut self.uploads {
-                    old.is_current &= old.stamp().is_none_or(|it| it.owner != stamp.owner);
+                    old.is_in_latest_download &=
+                        old.stamp().is_none_or(|it| it.owner != stamp.owner);
                 }
             }
-            upload.download = download;
-            upload.is_current = true;
+            upload.download_number = download;
+            upload.is_in_latest_download = true;
 
             self.uploads.push(upload);
             last_stamp = Some(stamp);
@@ -347,6 +355,6 @@ impl ClassState {
         if let Some(roster) = &mut self.roster {
             roster.lines = lines.values().cloned().collect();
         }
-        self.take_in(None, None);
+        self.add_and_match(None, None);
     }
 }

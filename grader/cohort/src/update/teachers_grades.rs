@@ -20,7 +20,7 @@ impl Update {
     /// grades in Moodle's worksheet become marks. Call this after [`Self::prepare`].
     pub fn review_export(&mut self, review: Review, rules: &CourseRules) {
         let state = &self.class.state;
-        let students = Vec::from_iter(state.students.iter().filter(|it| !it.unmatched));
+        let students = Vec::from_iter(state.students.iter().filter(|it| !it.is_unmatched_author));
         let mut disputes = review.list_worksheet_disputes(&students);
         self.export_review = Some(review);
 

@@ -19,7 +19,7 @@ pub(super) fn keep_results(earlier: &Class, class: &Class) -> io::Result<()> {
     }
 
     for upload in class.uploads() {
-        if let Ok(Some(Record::Graded(mut grading))) = earlier.record(upload)
+        if let Ok(Some(Record::Graded(mut grading))) = earlier.read_results(upload)
             && convert(&mut grading, old, new)
         {
             class.improve(upload, &Record::Graded(grading))?;

@@ -23,7 +23,7 @@ pub(crate) struct Arrival {
     pub(crate) dated_by_lms: BTreeSet<StudentId>,
     /// The indices of the stored uploads that gain files from this download, because an exercise
     /// was added to the class after they were stored.
-    pub(crate) extended: BTreeSet<usize>,
+    pub(crate) with_added_exercise: BTreeSet<usize>,
     /// The students whose work is a draft according to Moodle's worksheet.
     pub(crate) drafts: BTreeSet<StudentId>,
     /// Whether the update brings a download.
@@ -35,7 +35,11 @@ pub(crate) struct Arrival {
 /// On entry, each student has the submission time that the current roster gives. That time is first
 /// stored with the upload that it describes. Each attempt then takes the time that is stored with
 /// its upload.
-pub(crate) fn date(students: &mut [Student], uploads: &mut Vec<Upload>, arrival: &Arrival) {
+pub(crate) fn set_submission_times(
+    students: &mut [Student],
+    uploads: &mut Vec<Upload>,
+    arrival: &Arrival,
+) {
     for student in students.iter_mut() {
         set_aside_unreadable(student, uploads);
     }
@@ -83,7 +87,9 @@ pub(crate) fn order(first: &Attempt, second: &Attempt, uploads: &[Upload]) -> Or
     let first_upload = &uploads[first.upload];
     let second_upload = &uploads[second.upload];
     let by_number = order_by_sequence(first_upload, second_upload);
-    let by_arrival = first_upload.download.cmp(&second_upload.download);
+    let by_arrival = first_upload
+        .download_number
+        .cmp(&second_upload.download_number);
     by_time.then(by_number).then(by_arrival)
 }
 
@@ -96,7 +102,8 @@ fn order_by_sequence(first: &Upload, second: &Upload) -> Ordering {
     // Canvas numbers all files of a course. Other numbers hold within one upload only.
     let are_from_canvas =
         first.found.platform == Platform::Canvas && second.found.platform == Platform::Canvas;
-    let are_versions_of_one = first.name == second.name && first.download == second.download;
+    let are_versions_of_one =
+        first.name == second.name && first.download_number == second.download_number;
 
     if are_numbered && (are_from_canvas || are_versions_of_one) {
         first.found.sequence.cmp(&second.found.sequence)
@@ -106,7 +113,7 @@ fn order_by_sequence(first: &Upload, second: &Upload) -> Ordering {
 }
 
 /// Returns the time that the current roster gives for `attempt`. Call this before the function
-/// [`date`], which overwrites the roster's times in `student`.
+/// [`set_submission_times`], which overwrites the roster's times in `student`.
 fn roster_time(student: &Student, attempt: &Attempt) -> Option<Timestamp> {
     attempt.submitted_at.or(student.submitted_at)
 }
@@ -186,11 +193,10 @@ fn should_store_time(
     };
 
     // Moodle's worksheet can serve as the roster, and may be newer than the download. A later time
-    // in the worksheet then belongs to an upload that has not been downloaded yet. The exception is
-    // an `extended` upload, which has just gained the files of a newly added exercise: these files
-    // may well have been handed in at the later time.
+    // in the worksheet then belongs to an upload that has not been downloaded yet. But the files of
+    // a newly added exercise may well have been handed in at the later time.
     let is_from_worksheet = arrival.dated_by_lms.contains(&student.id);
-    let is_extended = arrival.extended.contains(&attempt.upload);
+    let is_extended = arrival.with_added_exercise.contains(&attempt.upload);
 
     // Submitting a draft changes its time, but not its files.
     let is_draft = arrival.has_download && upload.draft_times.contains(&student.id);
@@ -200,20 +206,22 @@ fn should_store_time(
 
     // The roster is outdated if it repeats the time of an upload from another download.
     let is_outdated = student.attempts.iter().any(|other| {
-        uploads[other.upload].download != upload.download
+        uploads[other.upload].download_number != upload.download_number
             && stored_time(student, other, uploads) == Some(time)
     });
 
     // The time applies to an upload in the latest download. A roster that was given without a
     // download, to correct times, also applies to older uploads.
-    !is_outdated && (upload.is_current || arrival.corrects_times)
+    !is_outdated && (upload.is_in_latest_download || arrival.corrects_times)
 }
 
 /// Returns whether `newer` takes the place of `older` as the work of one student.
 fn replaces(newer: &Upload, older: &Upload) -> bool {
     let has_same_name = newer.name == older.name;
-    match newer.download.cmp(&older.download) {
-        Ordering::Greater => has_same_name || (newer.is_current && !older.is_current),
+    match newer.download_number.cmp(&older.download_number) {
+        Ordering::Greater => {
+            has_same_name || (newer.is_in_latest_download && !older.is_in_latest_download)
+        }
         Ordering::Equal => has_same_name && newer.found.late && !older.found.late,
         Ordering::Less => false,
     }
@@ -249,7 +257,6 @@ fn report_unused_time(student: &mut Student, uploads: &[Upload], arrival: &Arriv
 /// of upload A without stored roster times. `download` is the number of the download being added,
 /// to which the copy belongs.
 fn add_repeated(students: &mut [Student], uploads: &mut Vec<Upload>, download: u32) {
-    // Find the uploads that were handed in again, as indices into `uploads`.
     let mut repeated = BTreeSet::new();
     for student in students.iter() {
         for attempt in &student.attempts {
@@ -259,17 +266,15 @@ fn add_repeated(students: &mut [Student], uploads: &mut Vec<Upload>, download: u
         }
     }
 
-    // Append a copy of each such upload. `is_current` says that the latest download has an upload.
-    // The copy inherits that flag, and the original loses it.
     let mut copy_by_original = BTreeMap::new();
     for original in repeated {
         copy_by_original.insert(original, uploads.len());
         uploads.push(Upload {
-            download,
+            download_number: download,
             roster_times: BTreeMap::new(),
             ..uploads[original].clone()
         });
-        uploads[original].is_current = false;
+        uploads[original].is_in_latest_download = false;
     }
 
     // Everyone who has the original gets the copy, which includes the other members of a team.
@@ -293,15 +298,14 @@ fn add_repeated(students: &mut [Student], uploads: &mut Vec<Upload>, download: u
 fn is_handed_in_again(student: &Student, attempt: &Attempt, uploads: &[Upload]) -> bool {
     let upload = &uploads[attempt.upload];
 
-    // `download` numbers the downloads, and `is_current` says that the latest one has the upload.
     // Look for a later upload of the same name that has since disappeared again.
     let was_replaced = student.attempts.iter().any(|other| {
         let successor = &uploads[other.upload];
         successor.name == upload.name
-            && successor.download > upload.download
-            && !successor.is_current
+            && successor.download_number > upload.download_number
+            && !successor.is_in_latest_download
     });
-    if !upload.is_current || !was_replaced {
+    if !upload.is_in_latest_download || !was_replaced {
         return false;
     }
 
@@ -325,7 +329,7 @@ fn is_handed_in_again(student: &Student, attempt: &Attempt, uploads: &[Upload]) 
 /// read. Adds a remark on each unreadable upload, unless a later download brought a readable
 /// upload.
 fn set_aside_unreadable(student: &mut Student, uploads: &[Upload]) {
-    // `attempt.upload` is an index into `uploads`, which are in order of arrival.
+    // Uploads are stored in order of arrival.
     student.attempts.sort_by_key(|attempt| attempt.upload);
     let unreadable: Vec<Attempt> = student
         .attempts
@@ -334,7 +338,7 @@ fn set_aside_unreadable(student: &mut Student, uploads: &[Upload]) {
     let last_readable_download = student
         .attempts
         .iter()
-        .map(|attempt| uploads[attempt.upload].download)
+        .map(|attempt| uploads[attempt.upload].download_number)
         .max();
 
     for attempt in unreadable {
@@ -347,7 +351,7 @@ fn set_aside_unreadable(student: &mut Student, uploads: &[Upload]) {
 
         // An unreadable upload from an earlier download is obsolete. One from the same download is
         // only an ignored extra. One from a later download may be the work that should count.
-        let concern = match upload.download.cmp(&last_readable_download) {
+        let concern = match upload.download_number.cmp(&last_readable_download) {
             Ordering::Less => continue,
             Ordering::Equal => Concern::Ignored,
             Ordering::Greater => Concern::Failed,

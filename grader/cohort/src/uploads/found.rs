@@ -20,7 +20,8 @@ pub struct Found {
     pub(crate) version: String,
     /// The times of the authors' other attempts that the platform lists, but whose files the
     /// download lacks.
-    pub(crate) unexported: Vec<Timestamp>,
+    #[serde(rename = "unexported")]
+    pub(crate) unexported_times: Vec<Timestamp>,
     /// Remarks for the instructor.
     pub(crate) notes: Vec<Attention>,
     /// The name of the upload in the download.
@@ -133,4 +134,11 @@ pub enum Platform {
     Gradescope,
     /// Classroom 50's `gh teacher download`.
     Classroom50,
+}
+
+impl Platform {
+    /// Returns whether the uploads come from an LMS, and not from plain folders.
+    pub(crate) fn is_lms(self) -> bool {
+        self != Self::Folders
+    }
 }

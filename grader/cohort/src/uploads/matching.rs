@@ -55,8 +55,6 @@ pub(crate) fn students(uploads: &[Upload], roster: Option<&Roster>) -> Vec<Stude
     let candidates = candidates(lines);
     let authorships = match_authors(uploads, &candidates);
 
-    // Give each student their own uploads, and then those of their team, as attempts. `students`
-    // and `own_uploads` have an element for each of `lines`.
     let mut students: Vec<Student> = lines.iter().map(Line::to_student).collect();
     let own_uploads = ownership::assign(uploads, lines, &authorships, &mut students);
     teams::give_attempts(lines, &candidates, &own_uploads, &mut students);
@@ -127,8 +125,7 @@ fn is_accounted_for(
         return true;
     }
 
-    // `decision.lines` has the indices of the roster's lines that fit the author.
-    for &line in &authorship.decision.lines {
+    for &line in &authorship.decision.fitting_lines {
         let attempts = &students[line].attempts;
         if attempts
             .iter()
@@ -187,10 +184,10 @@ pub(crate) fn find_lines(
     let mut matches = Vec::new();
     for decision in decision::decide_all(&claims, &candidates(lines)) {
         matches.push(match decision.outcome {
-            Ok(_) => Ok(decision.lines),
+            Ok(_) => Ok(decision.fitting_lines),
             Err(doubt) => Err(NoCertainLine {
                 doubt,
-                possible_lines: decision.lines,
+                possible_lines: decision.fitting_lines,
             }),
         });
     }

@@ -85,8 +85,8 @@ pub(crate) struct Line {
     pub(crate) group_change: Option<GroupChange>,
     /// The student as the instructor wrote them, if a worksheet has since filled in parts of
     /// `student`.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub(crate) written: Option<Box<Student>>,
+    #[serde(skip_serializing_if = "Option::is_none", rename = "written")]
+    pub(crate) as_written: Option<Box<Student>>,
 }
 
 /// A student's move out of a group, after that group or the new group had uploaded work.
@@ -113,7 +113,11 @@ impl Roster {
     /// Returns `"time zone"` or `"due date"` if that setting of the course has changed since the
     /// roster was read, so that the roster would now be read differently. `due` is a student's
     /// current due date.
-    pub(crate) fn outdated_by(&self, rules: &CourseRules, due: Timestamp) -> Option<&'static str> {
+    pub(crate) fn changed_time_setting(
+        &self,
+        rules: &CourseRules,
+        due: Timestamp,
+    ) -> Option<&'static str> {
         // Times without an offset were read in the zone that the course had then.
         if self.time_zone.is_none()
             && let Some(zone_when_read) = &self.course_zone

@@ -91,7 +91,8 @@ pub struct Student {
     pub upload: Option<Upload>,
     /// Whether this is the author of an upload that belongs to nobody on the roster. Always `false`
     /// in a class without a roster.
-    pub unmatched: bool,
+    #[serde(rename = "unmatched")]
+    pub is_unmatched_author: bool,
     /// The names of the uploads that are probably this student's. They are suggested to the
     /// instructor for the roster's `upload` column.
     pub(crate) suggestion: BTreeSet<String>,
@@ -238,9 +239,11 @@ pub struct Upload {
     pub(crate) error: Option<String>,
     /// The number of the download that first brought this upload, from 1. Only downloads that
     /// brought a new upload are counted.
-    pub(crate) download: u32,
+    #[serde(rename = "download")]
+    pub(crate) download_number: u32,
     /// Whether the latest download has this upload.
-    pub is_current: bool,
+    #[serde(rename = "is_current")]
+    pub is_in_latest_download: bool,
     /// The submission times that rosters gave for this upload, by student.
     pub(crate) roster_times: BTreeMap<StudentId, Timestamp>,
     /// The students whose time in `roster_times` is that of a draft, and not of its submission.

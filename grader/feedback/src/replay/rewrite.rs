@@ -14,7 +14,7 @@ use moulinette_submission::sources::words;
 /// The name of the helper module of a test that `replay` writes, and of that module's folder in
 /// `tests/`. A student's library does not mention this name, so the load stage never reads the
 /// folder.
-pub(super) const SUPPORT: &str = "replay_support";
+pub(super) const SUPPORT_MODULE: &str = "replay_support";
 
 /// The crate that a file comes from.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -91,7 +91,7 @@ impl Rewriter {
             };
             patches.push((
                 token.span().byte_range(),
-                format!("crate::{SUPPORT}{module}"),
+                format!("crate::{SUPPORT_MODULE}{module}"),
             ));
         }
     }

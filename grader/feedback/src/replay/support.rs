@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::rewrite::{Origin, Rewriter, SUPPORT};
+use super::rewrite::{Origin, Rewriter, SUPPORT_MODULE};
 use super::starter_manifest;
 use moulinette_compile::context::Context;
 use moulinette_compile::rustc::Executable;
@@ -48,7 +48,7 @@ struct Support<'a> {
 
 impl Support<'_> {
     fn add(&mut self, path: &str, text: String) {
-        self.files.insert(format!("{SUPPORT}/{path}"), text);
+        self.files.insert(format!("{SUPPORT_MODULE}/{path}"), text);
     }
 
     fn add_rewritten(&mut self, path: &str, text: &str, origin: Origin) {
@@ -97,8 +97,8 @@ impl Support<'_> {
     fn copy_runner(&mut self) {
         let mut mod_rs = include_str!("runner.rs.in").to_owned();
 
-        // Every test calls `enter_fallback`, which enters a tokio runtime and is defined in the
-        // module `aio`. If the starter crate lacks tokio, an empty function takes its place.
+        // Every test enters a tokio runtime. If the starter crate lacks tokio, an empty function
+        // takes the place of that step.
         let has_tokio = self.rewriter.has_tokio;
         if has_tokio {
             // Mark `aio` as referred to, so that the loop below copies it.

@@ -10,7 +10,7 @@ use std::time::Duration;
 
 use sandbox::{Job, Outcome, Profile};
 
-use super::rewrite::SUPPORT;
+use super::rewrite::SUPPORT_MODULE;
 use super::{starter_manifest, support};
 use moulinette_compile::context::Context;
 use moulinette_compile::rustc::{Executable, TestRejected};
@@ -33,10 +33,10 @@ const MAX_OUTPUT_CHARS: usize = 600;
 #[derive(Debug, Clone)]
 pub struct TestCrate {
     /// The text of the crate root.
-    pub(super) root: String,
+    pub(super) root_source: String,
     /// The source files of the helper module through which the tests call the student's library, by
     /// path relative to `tests/`.
-    pub(super) support: BTreeMap<String, String>,
+    pub(super) support_files: BTreeMap<String, String>,
 }
 
 impl TestCrate {
@@ -46,12 +46,11 @@ impl TestCrate {
     /// Each element of `tests` has the name of a test function and the record of a failed check.
     /// Records whose counterexample has no test body are skipped.
     pub fn new(context: &Context, runner: &Executable, tests: &[(&str, &CheckRecord)]) -> Self {
-        // `SUPPORT` names a helper module with copies of the exercise's driver and protocol.
-        let mut root = format!(
+        let mut root_source = format!(
             "#![allow(unused_imports, unused_must_use)]\n\n\
-             mod {SUPPORT};\n\n\
-             use {SUPPORT}::protocol::*;\n\
-             use {SUPPORT}::{{assert_returns, shows}};\n"
+             mod {SUPPORT_MODULE};\n\n\
+             use {SUPPORT_MODULE}::protocol::*;\n\
+             use {SUPPORT_MODULE}::{{assert_returns, shows}};\n"
         );
         for (name, record) in tests {
             if let Some(counterexample) = &record.counterexample
@@ -65,13 +64,13 @@ impl TestCrate {
 
                 // The test prints the check's summary, to tell the student which rule is tested.
                 let rule = check.map_or("", |check| &check.summary);
-                root += &test_function(name, rule, body);
+                root_source += &test_function(name, rule, body);
             }
         }
 
         Self {
-            root,
-            support: support::files(context, runner),
+            root_source,
+            support_files: support::files(context, runner),
         }
     }
 
@@ -97,11 +96,14 @@ impl TestCrate {
                 .map(|dependency| dependency.name.replace('-', "_"))
                 .collect();
 
-            // `root` is the source of the test's own file, and `support` has the files of its
-            // helper module.
             let builder = context.builder(&workdir);
-            let compiled =
-                builder.integration_test(&self.root, &self.support, &library, &crates, &edition)?;
+            let compiled = builder.integration_test(
+                &self.root_source,
+                &self.support_files,
+                &library,
+                &crates,
+                &edition,
+            )?;
             let program = match compiled {
                 Ok(program) => program,
                 Err(rejected) => return Ok(Err(rejected)),
@@ -119,7 +121,7 @@ impl TestCrate {
 fn test_function(name: &str, rule: &str, body: &str) -> String {
     let body = textwrap::indent(body, "        ");
     format!(
-        "\n#[test]\nfn {name}() {{\n    let rule = {rule:?};\n    {SUPPORT}::run(rule, |driver| {{\n{body}\n    }});\n}}\n"
+        "\n#[test]\nfn {name}() {{\n    let rule = {rule:?};\n    {SUPPORT_MODULE}::run(rule, |driver| {{\n{body}\n    }});\n}}\n"
     )
 }
 

@@ -32,7 +32,7 @@ pub(super) struct Watched<'a> {
     /// The last conclusive result of each check, even from a run that was cancelled later.
     history: RefCell<BTreeMap<CheckId, CheckRecord>>,
     /// The results of the current run.
-    current: RefCell<Vec<CheckRecord>>,
+    current_results: RefCell<Vec<CheckRecord>>,
 }
 
 impl<'a> Watched<'a> {
@@ -51,7 +51,7 @@ impl<'a> Watched<'a> {
             stage: BuildStage::new(grader, package),
             incremental: Incremental::default(),
             history: RefCell::default(),
-            current: RefCell::default(),
+            current_results: RefCell::default(),
         };
         if let Some(LoadOutcome::Received(sources)) = initial {
             watched.remember_cached(sources);
@@ -88,7 +88,7 @@ impl<'a> Watched<'a> {
         loaded: Option<LoadOutcome>,
     ) -> Result<RunResults, RunError> {
         let started = Instant::now();
-        self.current.get_mut().clear();
+        self.current_results.get_mut().clear();
 
         let sources = match loaded {
             Some(LoadOutcome::Received(sources)) => sources,
@@ -113,7 +113,6 @@ impl<'a> Watched<'a> {
         sources: Sources,
         started: Instant,
     ) -> Result<RunResults, RunError> {
-        // `admit` applies the policy stage to the sources.
         let admitted = match self.stage.admit(sources).await {
             Ok(admitted) => admitted,
             Err(refused) => return Ok(refused),
@@ -124,8 +123,6 @@ impl<'a> Watched<'a> {
             Err(rejected) => return Ok(rejected),
         };
 
-        // Run the public and hidden checks, then the lints, then the budgets. These calls add their
-        // results to `self.current`.
         let too_slow = Notify::new();
         tokio::select! {
             biased;
@@ -139,7 +136,7 @@ impl<'a> Watched<'a> {
             self.run_budgets(&build, admitted).await?;
         }
 
-        let mut checks = self.current.take();
+        let mut checks = self.current_results.take();
 
         // Partial compilation may have disabled test code that no test runs. If all public checks
         // passed in spite of that, fail one check, because `cargo test` would not compile.
@@ -160,7 +157,7 @@ impl<'a> Watched<'a> {
     }
 
     fn has_too_many_timeouts(&self) -> bool {
-        let current = self.current.borrow();
+        let current = self.current_results.borrow();
         let timeouts = current.iter().filter(|it| it.verdict == Verdict::TimedOut);
         timeouts.count() >= MAX_TIMEOUTS
     }
@@ -170,7 +167,11 @@ impl<'a> Watched<'a> {
         let detail = "not run, because `watch` stops after several timeouts";
         let mut skipped = Vec::new();
         for check in &self.package.checks {
-            let has_result = self.current.borrow().iter().any(|it| it.id == check.id);
+            let has_result = self
+                .current_results
+                .borrow()
+                .iter()
+                .any(|it| it.id == check.id);
             if !has_result {
                 skipped.push(run::checks::record(
                     check.id.clone(),
@@ -183,14 +184,14 @@ impl<'a> Watched<'a> {
         if !skipped.is_empty() {
             (self.show)(Update::StoppedEarly(skipped.len()));
         }
-        self.current.borrow_mut().extend(skipped);
+        self.current_results.borrow_mut().extend(skipped);
     }
 
     /// Runs the lints, and adds their results to the current run.
     async fn run_lints(&self, build: &Build, admitted: Admitted) -> Result<(), RunError> {
         let mut records =
             run::lints::run(&build.context, admitted, &build.programs, &Scope::All).await?;
-        let others = self.current.borrow().clone();
+        let others = self.current_results.borrow().clone();
         self.grader
             .require_progress(self.package, &mut records, &others)
             .await?;
@@ -217,7 +218,7 @@ impl<'a> Watched<'a> {
         let results = build.run_checks(&budgets, options).await?;
         if let RunResults::Graded { mut checks, .. } = results {
             let Build { context, programs } = checked;
-            let others = self.current.borrow().clone();
+            let others = self.current_results.borrow().clone();
             run::working_code::require(context, programs, options, &others, &mut checks).await?;
             for record in checks {
                 self.record(record);
@@ -231,8 +232,8 @@ impl<'a> Watched<'a> {
     /// watch mode began.
     ///
     /// The stored counterexamples are the scripts on which hidden checks failed in earlier runs.
-    /// Results are added to `self.current` as they arrive. `too_slow` is notified once too many
-    /// checks have timed out.
+    /// Results are added to `self.current_results` as they arrive. `too_slow` is notified once too
+    /// many checks have timed out.
     async fn run_functional(
         &self,
         build: &Build,
@@ -242,8 +243,6 @@ impl<'a> Watched<'a> {
         let Build { context, programs } = build;
         let options = &self.grader.options;
 
-        // `Streaming` runs checks, and calls `report` with each result as soon as the result is
-        // known.
         let streaming = Streaming {
             context,
             programs,
@@ -259,13 +258,12 @@ impl<'a> Watched<'a> {
         // The public checks and the counterexamples are fast, so they give the first feedback.
         let replay = replay::counterexamples(context, programs, self.stored_scripts(), options);
 
-        // `Spec` checks are the public tests. Checks that failed in the previous run go first.
         let mut public_ids = self.failures_first(CheckKind::Spec);
         public_ids.extend(self.failures_first(CheckKind::Case));
 
         let (replayed, ()) = tokio::try_join!(biased; replay, streaming.public(&public_ids))?;
 
-        let public_records = self.current.borrow().clone();
+        let public_records = self.current_results.borrow().clone();
         for record in &replayed {
             // A script that still fails proves that its check fails. A script that passes now
             // proves nothing, because the check may fail on another script.
@@ -319,7 +317,7 @@ impl<'a> Watched<'a> {
     fn record(&self, mut record: CheckRecord) {
         self.hide_secret(&mut record);
 
-        let mut current = self.current.borrow_mut();
+        let mut current = self.current_results.borrow_mut();
         match current.iter_mut().find(|replayed| replayed.id == record.id) {
             // The new counterexample is shrunk for the current sources.
             Some(replayed) if fails(&record) => {

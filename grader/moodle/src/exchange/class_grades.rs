@@ -39,9 +39,9 @@ impl Exchange<'_> {
         }
     }
 
-    /// Returns whether the assignment may still be running, and says so in the log. A command for
+    /// Returns a reason to send no grades if the assignment may still be running. A command for
     /// the whole term must not publish the final reports of such an assignment.
-    pub(crate) fn postpone_grades(&self) -> Result<bool, SyncError> {
+    pub(crate) fn find_reason_to_postpone(&self) -> Result<Option<&'static str>, SyncError> {
         let catalog = self.follow_due_date(&mut Class::open(&self.dir)?)?;
         let due = list_due_dates(&catalog)
             .into_iter()
@@ -49,10 +49,9 @@ impl Exchange<'_> {
         let reason = match due {
             0 => "there is no due date; to send them, name this class with `--assignment`",
             _ if due >= self.moodle.client.time() => "the work is not due yet",
-            _ => return Ok(false),
+            _ => return Ok(None),
         };
-        (self.log)(&format!("no grades, since {reason}"));
-        Ok(true)
+        Ok(Some(reason))
     }
 
     /// Fails if the marks of `class` do not reflect an edit of the class's files, or of the course's

@@ -27,7 +27,7 @@ impl Exchange<'_> {
             let shown = self.snapshot.read_grade(&self.moodle, user);
             if let Some(shown) =
                 self.hold_back_on_fault(id.as_str(), "the grade is not read", shown)?
-                && sent.observe(&id, &shown)
+                && sent.record_lms_grade(&id, &shown)
             {
                 (self.log)(&format!("{id}: the grade has changed in Moodle"));
                 round.concerned.insert(id);

@@ -16,7 +16,7 @@ impl Sender<'_> {
         for &user in members {
             let shown = self.snapshot.read_grade(self.moodle, user)?;
             if let Some(row) = self.rows.get(&user)
-                && sent.observe(&row.student.id, &shown)
+                && sent.record_lms_grade(&row.student.id, &shown)
             {
                 outcome.concerned.insert(row.student.id.clone());
             }

@@ -25,6 +25,16 @@ pub(crate) struct Release {
     pub(crate) due_dates: BTreeMap<u64, Result<i64, String>>,
 }
 
+/// The state of one student's due date.
+enum Deadline {
+    /// The date has passed, or grades need not wait for a date.
+    Passed,
+    /// The student can upload until this date, which is formatted for the log.
+    Upcoming(String),
+    /// The date cannot be read.
+    Unknown { reason: String },
+}
+
 impl Sender<'_> {
     /// Returns whether `user` may have the final report on the present work already.
     pub(super) fn is_released(&self, user: u64) -> bool {
@@ -38,10 +48,12 @@ impl Sender<'_> {
         members: &[u64],
     ) -> Result<Option<String>, SyncError> {
         for &user in members {
-            match self.read_running_due_date(user)? {
-                Ok(None) => {}
-                Ok(Some(date)) => return Ok(Some(format!("the work is not due until {date}"))),
-                Err(reason) => return Ok(Some(reason)),
+            match self.read_deadline(user)? {
+                Deadline::Passed => {}
+                Deadline::Upcoming(date) => {
+                    return Ok(Some(format!("the work is not due until {date}")));
+                }
+                Deadline::Unknown { reason } => return Ok(Some(reason)),
             }
         }
         Ok(None)
@@ -60,7 +72,7 @@ impl Sender<'_> {
         }
 
         for &user in self.participants.keys() {
-            if let Ok(Some(date)) = self.read_running_due_date(user)? {
+            if let Deadline::Upcoming(date) = self.read_deadline(user)? {
                 self.tell(
                     user,
                     &format!("has an extension until {date}; others can share their final reports"),
@@ -70,14 +82,10 @@ impl Sender<'_> {
         Ok(())
     }
 
-    /// Returns the due date of `user` as text, unless that date has passed. The inner error is the
-    /// reason why the date cannot be read.
-    fn read_running_due_date(
-        &mut self,
-        user: u64,
-    ) -> Result<Result<Option<String>, String>, SyncError> {
+    /// Reads the due date of `user`, which Moodle is asked for only once.
+    fn read_deadline(&mut self, user: u64) -> Result<Deadline, SyncError> {
         let Some(release) = &mut self.release else {
-            return Ok(Ok(None));
+            return Ok(Deadline::Passed);
         };
         let in_moodle = match release.due_dates.get(&user) {
             Some(known) => known.clone(),
@@ -86,10 +94,15 @@ impl Sender<'_> {
         release.due_dates.insert(user, in_moodle.clone());
 
         let other_due = release.course_due.max(self.snapshot.extension(user));
-        Ok(in_moodle.map(|due| {
-            let due = due.max(other_due);
-            let time = Timestamp::from_second(due).unwrap_or(Timestamp::MAX);
-            (due >= self.moodle.client.time()).then(|| dates::show(time, &release.zone))
-        }))
+        let due = match in_moodle {
+            Ok(due) => due.max(other_due),
+            Err(reason) => return Ok(Deadline::Unknown { reason }),
+        };
+        if due < self.moodle.client.time() {
+            return Ok(Deadline::Passed);
+        }
+
+        let time = Timestamp::from_second(due).unwrap_or(Timestamp::MAX);
+        Ok(Deadline::Upcoming(dates::show(time, &release.zone)))
     }
 }

@@ -297,7 +297,7 @@ impl Fixture {
     fn apply_edits(&self, command: &str) {
         let mut update = Update::begin(&self.dir(), || {}).unwrap();
         update.confirmed = true;
-        if update.existing().is_none() {
+        if update.existing_class().is_none() {
             update.class.state.start_syncing();
         }
         let course = update

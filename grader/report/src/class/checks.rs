@@ -27,9 +27,17 @@ pub(super) struct ExerciseStats {
     pub(super) title: String,
     pub(super) checks: Vec<CheckStats>,
     positions: HashMap<CheckId, usize>,
-    /// The groups of students who fail alike. The key is the stage that grading reached, and the
-    /// positions of the failed checks in `checks`.
-    pub(super) groups: BTreeMap<(State, Vec<usize>), Group>,
+    /// The groups of students who fail alike.
+    pub(super) groups: BTreeMap<FailurePattern, Group>,
+}
+
+/// The way in which the students of a group fail.
+#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct FailurePattern {
+    /// The stage that grading reached.
+    pub(super) state: State,
+    /// The positions of the failed checks in [`ExerciseStats::checks`].
+    pub(super) failed: Vec<usize>,
 }
 
 #[derive(Debug)]
@@ -63,7 +71,7 @@ impl StudentResult {
 /// Students who fail exactly the same checks.
 #[derive(Debug, Default)]
 pub(super) struct Group {
-    pub(super) rows: Vec<usize>,
+    pub(super) student_rows: Vec<usize>,
     /// An example failure: the index of one member in the class's table, and the text of one of
     /// that member's failures. A group of one student gets no example, to keep the page small.
     pub(super) example: Option<(usize, String)>,
@@ -77,12 +85,12 @@ pub(super) struct Suspect<'a> {
     pub(super) others: Ratio,
     /// The students who fail this check although they pass most other checks, as indices into the
     /// class's table.
-    pub(super) rows: Vec<usize>,
+    pub(super) student_rows: Vec<usize>,
 }
 
 /// Returns the checks of `exercise` whose verdict says something about the student's work.
 /// Inconclusive checks are left out, and so are all checks of a missing or unfinished exercise.
-pub(super) fn decided(exercise: &ExerciseScore) -> impl Iterator<Item = &CheckScore> {
+pub(super) fn conclusive_checks(exercise: &ExerciseScore) -> impl Iterator<Item = &CheckScore> {
     let is_graded = !matches!(exercise.state, State::Missing | State::Unfinished);
     let checks = exercise.checks.iter();
     checks.filter(move |check| is_graded && check.verdict != Verdict::Inconclusive)
@@ -101,11 +109,15 @@ impl ExerciseStats {
 
         let has_failures = exercise.state != State::Graded || !failed.is_empty();
         if has_failures {
-            let group = self.groups.entry((exercise.state, failed)).or_default();
-            group.rows.push(row);
+            let pattern = FailurePattern {
+                state: exercise.state,
+                failed,
+            };
+            let group = self.groups.entry(pattern).or_default();
+            group.student_rows.push(row);
 
             // The second member supplies the example, so that a group of one stores none.
-            if group.rows.len() == 2 {
+            if group.student_rows.len() == 2 {
                 group.example = example(card, exercise).map(|lines| (row, shorten(lines)));
             }
         }
@@ -120,7 +132,7 @@ impl ExerciseStats {
 
         let mut failed = Vec::new();
 
-        for check in decided(exercise) {
+        for check in conclusive_checks(exercise) {
             let position = self.find_or_add(check);
             let passed = check.verdict.is_pass();
             if !passed {
@@ -133,7 +145,7 @@ impl ExerciseStats {
             let is_written = passed
                 || (is_started
                     && check.verdict != Verdict::NotRun
-                    && !Failure::of(check).is_todo());
+                    && !Failure::from_check(check).is_todo());
             if is_written {
                 self.checks[position]
                     .results
@@ -204,19 +216,18 @@ impl CheckStats {
         let upper_quartile = strengths.get(strengths.len() * 3 / 4)?;
         let threshold = upper_quartile.min(STRONG_PASS_RATE);
 
-        // Each `Ratio` counts the students who fail, out of all students that it records.
         let mut rates = Suspect {
             check: self,
             strong: Ratio::default(),
             others: Ratio::default(),
-            rows: Vec::new(),
+            student_rows: Vec::new(),
         };
         for result in &self.results {
             let failed = !result.passed;
             if result.strength(rows) >= threshold {
                 rates.strong.record(failed);
                 if failed {
-                    rates.rows.push(result.row);
+                    rates.student_rows.push(result.row);
                 }
             } else {
                 rates.others.record(failed);
@@ -236,7 +247,7 @@ fn example(card: &Scorecard, exercise: &ExerciseScore) -> Option<Vec<String>> {
             Some(vec![escape::line(&finding)])
         }
         _ => {
-            let failed = decided(exercise).filter(|check| !check.verdict.is_pass());
+            let failed = conclusive_checks(exercise).filter(|check| !check.verdict.is_pass());
             let shortest = failed.min_by_key(|check| {
                 let steps = match &check.counterexample {
                     Some(example) => example.steps.len(),
@@ -244,7 +255,11 @@ fn example(card: &Scorecard, exercise: &ExerciseScore) -> Option<Vec<String>> {
                 };
                 (steps, check.verdict == Verdict::NotRun)
             })?;
-            Some(view::failure(card, exercise, &Failure::of(shortest)))
+            Some(view::failure(
+                card,
+                exercise,
+                &Failure::from_check(shortest),
+            ))
         }
     }
 }

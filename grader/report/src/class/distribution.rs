@@ -20,8 +20,6 @@ const GREY: RGBColor = RGBColor(128, 128, 128);
 /// In the mean, the median and the histogram, a student who awaits hand marks counts with the
 /// automatic part of the mark. The labels then say so.
 pub(super) fn render(page: &ClassPage) -> Markup {
-    // A row is one student. It has a `mark`, or an `automatic_part` while hand marks are awaited,
-    // or neither.
     let mut marks: Vec<f64> = page
         .rows
         .iter()

@@ -2,7 +2,7 @@
 
 use maud::{Markup, html};
 
-use super::layout::column;
+use super::layout::sortable_heading;
 use super::{ClassPage, Row};
 use crate::escape;
 use moulinette_model::ids::ExerciseId;
@@ -13,8 +13,6 @@ use moulinette_score::scorecard::State;
 /// Renders the table of marks by student and exercise, with a legend, a search box, a row per
 /// student and a last row of means.
 pub(super) fn render(page: &ClassPage) -> Markup {
-    // `column` renders a sortable heading. `shade` returns the CSS class that colours a cell by its
-    // mark.
     html! {
         p.faint {
             "Click a heading to sort, or a cell to open the report. "
@@ -28,7 +26,7 @@ pub(super) fn render(page: &ClassPage) -> Markup {
         div.scroll {
             table id="heat-map" {
                 thead { tr {
-                    (column("Student")) (column("Mark"))
+                    (sortable_heading("Student")) (sortable_heading("Mark"))
                     @for (id, stats) in &page.exercises { th title=(stats.title) { button { (id) } } }
                 } }
                 tbody { @for row in &page.rows { (student(page, row)) } }
@@ -36,7 +34,7 @@ pub(super) fn render(page: &ClassPage) -> Markup {
                     th { "Mean of submitted work" } td {}
                     @for id in page.exercises.keys() {
                         @if let Some(mean) = mean(page, id) {
-                            td class=(shade(mean, page.scale)) { (round_for_cell(mean, page.scale)) }
+                            td class=(shade_class(mean, page.scale)) { (round_for_cell(mean, page.scale)) }
                         } @else { td {} }
                     }
                 } }
@@ -94,7 +92,7 @@ fn cell(row: &Row, id: &ExerciseId, scale: Scale) -> Markup {
         State::BuildFailed if cell.mark == Points::ZERO => "×".to_owned(),
         _ => round_for_cell(cell.mark, scale).to_string(),
     };
-    html! { td class=(shade(cell.mark, scale)) data-value=(cell.mark) { (link(&text)) } }
+    html! { td class=(shade_class(cell.mark, scale)) data-value=(cell.mark) { (link(&text)) } }
 }
 
 fn mean(page: &ClassPage, id: &ExerciseId) -> Option<Points> {
@@ -117,7 +115,7 @@ fn round_for_cell(mark: Points, scale: Scale) -> Points {
 }
 
 /// Returns the CSS class of a mark: one for each fifth of the scale, and one for full marks.
-pub(super) fn shade(mark: Points, scale: Scale) -> String {
+pub(super) fn shade_class(mark: Points, scale: Scale) -> String {
     format!(
         "h{}",
         (mark.hundredths() * 5 / scale.maximum().hundredths()).min(5)

@@ -41,7 +41,7 @@ pub(crate) fn sections(sections: &[(&str, &str, Markup)]) -> Markup {
 
 /// Returns the heading of a sortable column. Cells sort by their numeric `data-value` attribute, or
 /// else by their text.
-pub fn column(title: &str) -> Markup {
+pub fn sortable_heading(title: &str) -> Markup {
     html! { th { button { (title) } } }
 }
 

@@ -4,8 +4,8 @@ use std::cmp::Reverse;
 
 use maud::{Markup, html};
 
-use super::checks::{ExerciseStats, Group};
-use super::layout::{self, column, share, text};
+use super::checks::{ExerciseStats, FailurePattern, Group};
+use super::layout::{self, share, sortable_heading, text};
 use super::{ClassPage, Ratio, distribution, heat_map, uploads};
 use crate::markup::prose;
 use crate::view;
@@ -56,8 +56,6 @@ fn suspects(page: &ClassPage) -> Markup {
         return html! { p { "Strong students fail no check unusually often." } };
     }
 
-    // `ratio` renders a cell such as "40% (4 of 10)". `suspect.rows` has the strong students who
-    // fail the check, and `links` links to the reports of the first few.
     html! {
         p.faint {
             "Students who pass most other checks fail these unusually often. Such a check may be hard, "
@@ -65,13 +63,16 @@ fn suspects(page: &ClassPage) -> Markup {
         }
         div.scroll { table {
             thead { tr {
-                (column("Check")) (column("Strong students failing")) (column("Others failing")) th { "Examples" }
+                (sortable_heading("Check"))
+                (sortable_heading("Strong students failing"))
+                (sortable_heading("Others failing"))
+                th { "Examples" }
             } }
             tbody { @for (id, suspect) in suspects { tr {
                 td { (id) " " code { (suspect.check.id) } div.faint { (prose(&suspect.check.summary)) } }
-                (ratio(suspect.strong))
-                (ratio(suspect.others))
-                td { (links(page, id, suspect.rows.iter().take(SHOWN))) }
+                (ratio_cell(suspect.strong))
+                (ratio_cell(suspect.others))
+                td { (report_links(page, id, suspect.student_rows.iter().take(SHOWN))) }
             } } }
         } }
     }
@@ -89,10 +90,15 @@ fn concepts(page: &ClassPage) -> Markup {
         p.faint { "A student has mastered a concept if all its checks pass in the exercises that they submitted." }
         input type="search" data-filter="mastery" placeholder="Filter concepts" aria-label="Filter concepts";
         div.scroll.short { table id="mastery" {
-            thead { tr { (column("Code")) (column("Concept")) (column("Mastered by")) (column("Checks passed")) } }
+            thead { tr {
+                (sortable_heading("Code"))
+                (sortable_heading("Concept"))
+                (sortable_heading("Mastered by"))
+                (sortable_heading("Checks passed"))
+            } }
             tbody { @for (code, concept) in concepts { tr {
                 td { (code) } td { (prose(&concept.title)) }
-                (ratio(concept.students))
+                (ratio_cell(concept.students))
                 (share(concept.checks.value(), ""))
             } } }
         } }
@@ -109,26 +115,28 @@ fn failures(page: &ClassPage) -> Markup {
 /// Renders the failures in the exercise `id`: the groups of students who fail the same checks,
 /// largest group first, and then the students who share their failures with nobody.
 fn exercise_failures(page: &ClassPage, id: &ExerciseId, stats: &ExerciseStats) -> Markup {
-    // The key of a group is the stage that grading reached, and the positions of the failed checks
-    // in `stats.checks`. `group.rows` has the group's students.
     let (mut shared, single): (Vec<_>, Vec<_>) = stats
         .groups
         .iter()
-        .partition(|(_, group)| group.rows.len() > 1);
-    shared.sort_by_key(|(_, group)| Reverse(group.rows.len()));
-    let students: usize = stats.groups.values().map(|group| group.rows.len()).sum();
+        .partition(|(_, group)| group.student_rows.len() > 1);
+    shared.sort_by_key(|(_, group)| Reverse(group.student_rows.len()));
+    let students: usize = stats
+        .groups
+        .values()
+        .map(|group| group.student_rows.len())
+        .sum();
     html! {
         details open[page.exercises.len() <= SHOWN] {
             summary { (text(&view::id_and_title(id, &stats.title))) " " span.faint { "(" (students) " with failures)" } }
-            @for ((state, failed), group) in shared {
+            @for (FailurePattern { state, failed }, group) in shared {
                 details.check {
-                    summary { (group.rows.len()) " students: " (group_title(stats, *state, failed)) }
+                    summary { (group.student_rows.len()) " students: " (group_title(stats, *state, failed)) }
                     (members(page, id, group))
                     @if failed.len() > SHOWN { p { "Not passed: " (check_ids(stats, failed)) } }
                 }
             }
             @if !single.is_empty() {
-                p { "In no group: " (links(page, id, single.iter().flat_map(|(_, group)| &group.rows))) }
+                p { "In no group: " (report_links(page, id, single.iter().flat_map(|(_, group)| &group.student_rows))) }
             }
         }
     }
@@ -150,10 +158,10 @@ fn group_title(stats: &ExerciseStats, state: State, failed: &[usize]) -> Markup 
 fn members(page: &ClassPage, id: &ExerciseId, group: &Group) -> Markup {
     html! {
         @if let Some((row, example)) = &group.example {
-            p { "Example from " (links(page, id, [row])) ":" }
+            p { "Example from " (report_links(page, id, [row])) ":" }
             pre { (example) }
         }
-        p.members { (links(page, id, &group.rows)) }
+        p.members { (report_links(page, id, &group.student_rows)) }
     }
 }
 
@@ -165,7 +173,7 @@ fn check_ids(stats: &ExerciseStats, positions: &[usize]) -> Markup {
 
 /// Renders a link to the exercise `id` in the report of each of the students in `rows`, which are
 /// indices into `page.rows`.
-fn links<'a>(
+fn report_links<'a>(
     page: &ClassPage,
     id: &ExerciseId,
     rows: impl IntoIterator<Item = &'a usize>,
@@ -179,7 +187,7 @@ fn links<'a>(
     }
 }
 
-fn ratio(ratio: Ratio) -> Markup {
+fn ratio_cell(ratio: Ratio) -> Markup {
     match ratio.total {
         0 => html! { td data-value="" { "–" } },
         total => share(ratio.value(), &format!("({} of {total})", ratio.count)),

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use jiff::Timestamp;
 use maud::{Markup, html};
 
-use super::layout::{self, column, text};
+use super::layout::{self, sortable_heading, text};
 use super::{Attention, ClassPage, Row, Student, distribution, heat_map, uploads};
 use crate::{count, escape, view};
 use moulinette_model::dates;
@@ -42,7 +42,7 @@ pub struct TermAssignment {
     pub source: String,
     /// The number of the class's saved state from which the marks were read. `None` for external
     /// marks.
-    pub state: Option<u32>,
+    pub state_number: Option<u32>,
 }
 
 impl TermPage<'_> {
@@ -98,7 +98,7 @@ impl TermPage<'_> {
             div.scroll { table id="assignment-list" {
                 thead { tr {
                     @for title in ["Assignment", "Due", "Weight", "Mean if submitted", "Missing", "Excused", "Pending", "Dropped", "Source"] {
-                        (column(title))
+                        (sortable_heading(title))
                     }
                 } }
                 tbody { @for (at, assignment) in self.assignments.iter().enumerate() { (self.assignment(at, assignment)) } }
@@ -148,10 +148,9 @@ impl TermPage<'_> {
                 td { @if let Some(due) = assignment.due { (dates::show(due, &self.rules.time_zone)) } }
                 @for figure in &figures { td.number data-value=(figure) { (figure) } }
 
-                // `state` is the number of the class's saved state from which the marks were read.
                 td {
                     code { (text(&assignment.source)) }
-                    @if let Some(state) = assignment.state { " " span.faint { "state " (state) } }
+                    @if let Some(state) = assignment.state_number { " " span.faint { "state " (state) } }
                 }
             }
         }
@@ -176,10 +175,12 @@ impl TermPage<'_> {
             input type="search" data-filter="heat-map" placeholder="Filter students" aria-label="Filter students";
             div.scroll { table.term id="heat-map" {
                 thead { tr {
-                    (column("Student")) (column("Total")) (column("Letter"))
-                    @for assignment in &self.assignments { (column(&escape::line(&assignment.name))) }
-                    @for category in &self.rules.term.categories { (column(&format!("Mean of {}", escape::line(&category.name)))) }
-                    (column("Free days used"))
+                    (sortable_heading("Student"))
+                    (sortable_heading("Total"))
+                    (sortable_heading("Letter"))
+                    @for assignment in &self.assignments { (sortable_heading(&escape::line(&assignment.name))) }
+                    @for category in &self.rules.term.categories { (sortable_heading(&format!("Mean of {}", escape::line(&category.name)))) }
+                    (sortable_heading("Free days used"))
                 } }
                 tbody { @for (row, (student, statement)) in rows.iter().zip(&self.students) {
                     tr id={ "student-" (student.id) } data-id=(student.id) {
@@ -212,7 +213,7 @@ impl TermPage<'_> {
     fn cell(&self, entry: &TermEntry) -> Markup {
         let (shade, shown) = match &entry.work {
             Work::Marked { mark, .. } | Work::External { mark, .. } => (
-                Some(heat_map::shade(*mark, self.rules.scale)),
+                Some(heat_map::shade_class(*mark, self.rules.scale)),
                 decimal(*mark),
             ),
             Work::Missing => (None, "missing".to_owned()),

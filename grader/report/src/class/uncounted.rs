@@ -54,7 +54,7 @@ impl Checks {
             } else if check.verdict.is_pass() {
                 results.passed += 1;
             } else {
-                let lines = view::failure(card, exercise, &Failure::of(check));
+                let lines = view::failure(card, exercise, &Failure::from_check(check));
                 results.failures.entry(lines).or_default().push(row);
             }
         }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use maud::{Markup, html};
 
-use super::layout::{column, text};
+use super::layout::{sortable_heading, text};
 use super::{ClassPage, Row};
 use crate::markup::prose;
 
@@ -31,7 +31,11 @@ pub(super) fn attention(page: &ClassPage) -> Markup {
     };
     html! {
         div.scroll.whole { table id="attention-list" {
-            thead { tr { (column("Kind")) (column("Students")) th { "Details" } } }
+            thead { tr {
+                (sortable_heading("Kind"))
+                (sortable_heading("Students"))
+                th { "Details" }
+            } }
             tbody { @for item in &page.attention { tr {
                 td.warning { (item.kind) }
                 td {
@@ -51,8 +55,12 @@ pub(super) fn table(page: &ClassPage) -> Markup {
         input type="search" data-filter="upload-list" placeholder="Filter uploads" aria-label="Filter uploads";
         div.scroll { table id="upload-list" {
             thead { tr {
-                (column("Student")) (column("ID")) (column("Team")) (column("Attempts")) (column("Days late"))
-                (column("Adjustments"))
+                (sortable_heading("Student"))
+                (sortable_heading("ID"))
+                (sortable_heading("Team"))
+                (sortable_heading("Attempts"))
+                (sortable_heading("Days late"))
+                (sortable_heading("Adjustments"))
             } }
             tbody { @for row in &page.rows { (line(row)) } }
         } }

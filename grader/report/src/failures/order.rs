@@ -7,7 +7,7 @@ use moulinette_model::verdict::Verdict;
 use moulinette_score::scorecard::{CheckScore, ExerciseScore, RequirementScore};
 
 use super::requirements::is_called_by;
-use super::{Failure, candidates, group, has_threads};
+use super::{Failure, group, has_threads, possible_requirements};
 
 /// A group of failures that are about the same requirement or invariant.
 pub struct Section<'c> {
@@ -59,12 +59,10 @@ impl<'c> Ranking<'c> {
     /// failures are shown. With `favours_critical`, the failures that may explain a failed critical
     /// check come first.
     fn new(exercise: &'c ExerciseScore, favours_critical: bool) -> Self {
-        // `open` yields the checks that did not pass, and `candidates` returns the requirements
-        // that a check's outcome can be about. A counterexample may also fail because of another
-        // requirement's function, if it calls that function (`is_called_by`).
+        // A counterexample may also fail because it calls another requirement's function.
         let mut critical_requirements = Vec::new();
         for check in exercise.open().filter(|check| check.triggers_cap()) {
-            critical_requirements.extend(candidates(exercise, check));
+            critical_requirements.extend(possible_requirements(exercise, check));
             for requirement in &exercise.requirements {
                 if is_called_by(requirement, check) {
                     critical_requirements.push(requirement);
@@ -76,7 +74,7 @@ impl<'c> Ranking<'c> {
         // that requirement. A check "hangs" if it runs out of time or of another resource.
         let mut shared = Vec::from_iter(&exercise.requirements);
         for check in exercise.open().filter(|check| hangs(check)) {
-            let tested = candidates(exercise, check);
+            let tested = possible_requirements(exercise, check);
             shared.retain(|requirement| tested.contains(requirement));
         }
 
@@ -90,7 +88,7 @@ impl<'c> Ranking<'c> {
 
     fn rank(&self, failure: &Failure<'c>) -> Rank {
         let check = failure.first();
-        let tested = candidates(self.exercise, check);
+        let tested = possible_requirements(self.exercise, check);
         let is_critical = self.favours_critical && failure.is_critical();
         let may_explain_cap =
             matches!(tested.as_slice(), [only] if self.critical_requirements.contains(only));
@@ -205,8 +203,8 @@ fn have_same_subject<'c>(
     left: &Failure<'c>,
     right: &Failure<'c>,
 ) -> bool {
-    let tested = candidates(exercise, left.first());
-    if tested != candidates(exercise, right.first()) {
+    let tested = possible_requirements(exercise, left.first());
+    if tested != possible_requirements(exercise, right.first()) {
         return false;
     }
     tested.len() < 2 || left.invariant(exercise) == right.invariant(exercise)

@@ -7,7 +7,7 @@ use moulinette_score::scorecard::{CheckScore, ExerciseScore, RequirementScore};
 /// Returns the requirements that the outcome of `check` can be about, in the statement's order.
 /// These are the requirements that the check tests, narrowed to one if the failure message
 /// identifies it.
-pub(crate) fn candidates<'c>(
+pub(crate) fn possible_requirements<'c>(
     exercise: &'c ExerciseScore,
     check: &CheckScore,
 ) -> Vec<&'c RequirementScore> {
@@ -38,7 +38,7 @@ pub(crate) fn only_candidate<'c>(
     exercise: &'c ExerciseScore,
     check: &CheckScore,
 ) -> Option<&'c RequirementScore> {
-    match candidates(exercise, check).as_slice() {
+    match possible_requirements(exercise, check).as_slice() {
         [only] => Some(only),
         _ => None,
     }
@@ -46,22 +46,21 @@ pub(crate) fn only_candidate<'c>(
 
 /// Returns the requirements that the failure of `check` is most likely about.
 ///
-/// The [`candidates`] are all the requirements that the failure can be about. If other failed
-/// checks show some candidates to be broken, only those candidates are returned. Otherwise all
-/// candidates are returned.
+/// The [`possible_requirements`] are all the requirements that the failure can be about. If other
+/// failed checks show some candidates to be broken, only those candidates are returned. Otherwise
+/// all candidates are returned.
 ///
 /// This is only a likelihood, since a submission can have several mistakes.
-pub(crate) fn suspects<'c>(
+pub(crate) fn likely_requirements<'c>(
     exercise: &'c ExerciseScore,
     check: &CheckScore,
 ) -> Vec<&'c RequirementScore> {
-    let all = candidates(exercise, check);
+    let all = possible_requirements(exercise, check);
     if all.len() < 2 {
         return all;
     }
 
     // A failed check that can be about only one requirement proves that this requirement is broken.
-    // `open` yields the checks that did not pass.
     let mut broken = Vec::new();
     for other in exercise.open() {
         // A missing item does not explain a wrong answer, nor the reverse.

@@ -25,7 +25,7 @@ const MAX_LABEL_CHARS: usize = 18;
 /// distance between two neighbouring nodes.
 const LOST_GAP: f64 = 0.3;
 /// The share of the way that is drawn for a message that is still in flight.
-const IN_FLIGHT_AT: f64 = 0.3;
+const IN_FLIGHT_FRACTION: f64 = 0.3;
 
 /// Returns the SVG definitions of the arrowheads that all diagrams of a page share.
 pub(crate) fn definitions() -> Markup {
@@ -124,7 +124,7 @@ impl Lanes<'_> {
     }
 
     fn node_line(&self, node: usize) -> Markup {
-        let is_down = |row: &Row<'_>| row.after.crashed.contains(&node);
+        let is_down = |row: &Row<'_>| row.states_after.crashed.contains(&node);
         html! {
             @for Stretch { row, top, bottom } in self.stretches(|a, b| is_down(a) == is_down(b)) {
                 line.node.down[is_down(row)] x1=(self.x(node)) y1=(top) x2=(self.x(node)) y2=(bottom) {}
@@ -136,12 +136,12 @@ impl Lanes<'_> {
     /// of its group. Vertical lines (walls) separate the groups, unless the nodes of different
     /// groups interleave, since messages would then cross the walls.
     fn partitions(&self) -> Markup {
-        let mut stretches = self.stretches(|a, b| a.after.groups == b.after.groups);
-        stretches.retain(|stretch| !stretch.row.after.groups.is_empty());
+        let mut stretches = self.stretches(|a, b| a.states_after.groups == b.states_after.groups);
+        stretches.retain(|stretch| !stretch.row.states_after.groups.is_empty());
         html! {
             @for Stretch { row, top, bottom } in stretches {
                 rect.partition y=(top) width="100%" height=(bottom - top) {}
-                @let groups: Vec<usize> = (0..self.run.nodes.len()).map(|node| row.after.group(node)).collect();
+                @let groups: Vec<usize> = (0..self.run.nodes.len()).map(|node| row.states_after.group(node)).collect();
                 @let has_walls = groups.chunk_by(usize::eq).count() == BTreeSet::from_iter(&groups).len();
                 @for (node, &group) in groups.iter().enumerate() {
                     @for y in (top..bottom).step_by(LETTER_INTERVAL) {
@@ -157,23 +157,20 @@ impl Lanes<'_> {
     }
 
     /// Draws `row` of a space-time diagram as SVG. `at` is the row's index. A row has at most one
-    /// event, the messages sent in response, and the states of the nodes afterwards (`row.after`).
+    /// event, the messages sent in response, and the states of the nodes afterwards.
     ///
     /// Each node has a vertical line at `self.x(node)`. Time runs downwards, and the row is at the
     /// height `y(at)`.
     fn row(&self, at: usize, row: &Row<'_>) -> Markup {
         let sent = row.sent.iter().map(|id| &self.run.messages[id]);
-        // `label` puts the text on the side opposite the sender. An event without a message has no
-        // sender, so its own node is passed as the sender.
+        // An event without a message has no sender, so its own node stands in for the sender.
         let label_at_node =
             |node: usize, class: &str, text: &str| self.label(at, node, node, class, text);
 
         html! {
-            // A message that is neither delivered nor lost by the end of the run is drawn for only
-            // the fraction `IN_FLIGHT_AT` of the way to its receiver.
             @for message in sent.filter(|message| message.in_flight) {
                 line class={ "pending c" (self.color(message)) } x1=(self.x(message.from)) y1=(y(at))
-                    x2=(self.between(message.from, message.to, IN_FLIGHT_AT)) y2=(y(at) + 16) {}
+                    x2=(self.between(message.from, message.to, IN_FLIGHT_FRACTION)) y2=(y(at) + 16) {}
             }
             // The event is an arrow for a message, a label for an event at one node, or a
             // horizontal line for a note.
@@ -192,8 +189,8 @@ impl Lanes<'_> {
                 (Some(node), _) => circle cx=(self.x(node)) cy=(y(at)) r="4" {},
                 // A row without an event gets a dot at each node whose state has changed.
                 (None, None) if at > 0 => {
-                    @for (node, state) in &row.after.states {
-                        @if self.run.rows[at - 1].after.states.get(node) != Some(state) {
+                    @for (node, state) in &row.states_after.states {
+                        @if self.run.rows[at - 1].states_after.states.get(node) != Some(state) {
                             circle cx=(self.x(*node)) cy=(y(at)) r="4" {}
                         }
                     }

@@ -32,7 +32,7 @@ pub(super) fn render(measurement: &Measurement) -> Markup {
 /// Renders three bars for a budget that was measured at one input size, `point`: the submission's
 /// cost, the limit and the reference's cost. The largest value takes the full width.
 fn one_size(measurement: &Measurement, point: &MeasuredPoint) -> Markup {
-    // A series is one of these three values. `names` and `costs` list them in the same order.
+    // The names and the costs are in the same order.
     let names = series_names();
     let costs = costs(measurement, point);
     let largest = costs.into_iter().fold(MIN_COST, f64::max);

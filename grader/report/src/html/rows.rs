@@ -28,7 +28,7 @@ pub struct Row<'d> {
     /// The step of the script that begins in this row, if any.
     pub(super) step: Option<&'d Step>,
     /// Whether the row belongs to the step of the script that violates the property.
-    pub(super) violates: bool,
+    pub(super) violates_property: bool,
     pub(super) event: Option<&'d Event>,
     /// The node at which the event happens.
     pub(super) node: Option<usize>,
@@ -37,7 +37,7 @@ pub struct Row<'d> {
     /// The badges to draw in this row, by node index. A badge is a short form of a node's state.
     /// Only the nodes whose badge changed in this row are listed.
     pub(super) badges: BTreeMap<usize, &'d str>,
-    pub(super) after: Snapshot<'d>,
+    pub(super) states_after: Snapshot<'d>,
 }
 
 /// The states of the nodes and of the network at one moment.
@@ -96,15 +96,13 @@ impl<'d> Run<'d> {
             run.push_row();
             run.last_row().step = Some(step);
             // The last step of a counterexample is the one that violates the property.
-            run.last_row().violates = index + 1 == diagram.steps.len();
+            run.last_row().violates_property = index + 1 == diagram.steps.len();
             for event in &step.events {
                 run.add(event);
             }
         }
 
-        // Merge the rows that are not shown into the single first row. The rows of
-        // `diagram.earlier` are never shown. Of the rows of the steps, only the last `max_rows` are
-        // shown, and `truncated` records that there were more.
+        // Merge the rows that are not shown into the single first row.
         let last_excess_row = (run.rows.len() - 1).saturating_sub(max_rows);
         run.truncated |= last_excess_row > last_earlier_row;
         run.merge_rows_through(last_excess_row.max(last_earlier_row));
@@ -121,11 +119,11 @@ impl<'d> Run<'d> {
     }
 
     fn push_row(&mut self) {
-        let violates = self.last_row().violates;
-        let after = self.last_row().after.clone();
+        let violates_property = self.last_row().violates_property;
+        let after = self.last_row().states_after.clone();
         self.rows.push(Row {
-            violates,
-            after,
+            violates_property,
+            states_after: after,
             ..Row::default()
         });
     }
@@ -140,7 +138,7 @@ impl<'d> Run<'d> {
         let row = self.last_row();
         row.event = Some(event);
         row.node = node;
-        &mut row.after
+        &mut row.states_after
     }
 
     /// Records `event` in the last row of the space-time diagram or in a new row, and applies the
@@ -174,8 +172,7 @@ impl<'d> Run<'d> {
                 self.messages.insert(id, message);
             }
 
-            // `end_flight` marks the message as no longer in flight, and puts the event into a row.
-            Event::Deliver { id } | Event::Lose { id } => self.end_flight(event, id),
+            Event::Deliver { id } | Event::Lose { id } => self.record_delivery_or_loss(event, id),
             Event::State { node, ref text } => self.set_state(node, text),
             Event::Local { node, .. } => {
                 self.place(event, Some(node));
@@ -195,7 +192,7 @@ impl<'d> Run<'d> {
     }
 
     /// Records the delivery or loss of the message `id`, unless it was never sent.
-    fn end_flight(&mut self, event: &'d Event, id: u32) {
+    fn record_delivery_or_loss(&mut self, event: &'d Event, id: u32) {
         let Some(message) = self.messages.get_mut(&id) else {
             return;
         };
@@ -219,7 +216,7 @@ impl<'d> Run<'d> {
     /// row's event happens at that node.
     fn set_state(&mut self, node: usize, state: &'d str) {
         let row = self.last_row();
-        let needs_badge = match row.after.states.insert(node, state) {
+        let needs_badge = match row.states_after.states.insert(node, state) {
             Some(previous) => badge(previous) != badge(state),
             None => row.node == Some(node),
         };
@@ -232,11 +229,11 @@ impl<'d> Run<'d> {
     /// only holds the resulting states.
     fn merge_rows_through(&mut self, first: usize) {
         let step = self.rows[..=first].iter().rev().find_map(|row| row.step);
-        let after = self.rows[first].after.clone();
+        let after = self.rows[first].states_after.clone();
         self.rows.splice(
             ..=first,
             [Row {
-                after,
+                states_after: after,
                 ..Row::default()
             }],
         );

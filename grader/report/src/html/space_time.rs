@@ -16,8 +16,6 @@ use moulinette_model::locale::tr;
 /// each node. The controls for stepping through the rows are hidden until the page's JavaScript
 /// enables them.
 pub(super) fn render(diagram: &SpaceTime, max_rows: usize) -> Markup {
-    // `run` has the events arranged in rows. The `after` of a row holds the states of the nodes
-    // after that row.
     let run = Run::new(diagram, max_rows);
     let last = run.rows.len() - 1;
     html! {
@@ -29,8 +27,7 @@ pub(super) fn render(diagram: &SpaceTime, max_rows: usize) -> Markup {
                         @for name in run.nodes { b { (escape::line(name)) } }
                     }
 
-                    // `entry` renders a row as a list item, and `lanes` draws the picture.
-                    ol { @for at in 0..=last { (entry(&run, at)) } }
+                    ol { @for at in 0..=last { (row_item(&run, at)) } }
                     (lanes::render(&run))
                 }
             }
@@ -40,9 +37,9 @@ pub(super) fn render(diagram: &SpaceTime, max_rows: usize) -> Markup {
                 button type="button" { (tr!("diagram-next")) }
                 output {}
             }
-            dl.states hidden[run.rows[last].after.states.is_empty()] {
+            dl.states hidden[run.rows[last].states_after.states.is_empty()] {
                 @for (node, name) in run.nodes.iter().enumerate() {
-                    div { dt { (escape::line(name)) } dd { (state(&run.rows[last].after, node)) } }
+                    div { dt { (escape::line(name)) } dd { (state(&run.rows[last].states_after, node)) } }
                 }
             }
             figcaption { (tr!("diagram-legend")) span.keys { " " (tr!("diagram-keys")) } }
@@ -55,15 +52,15 @@ pub(super) fn render(diagram: &SpaceTime, max_rows: usize) -> Markup {
 /// diagram.
 ///
 /// Row 0 has no event. It stands for the start of the run, or for the events that were omitted.
-fn entry(run: &Run<'_>, at: usize) -> Markup {
+fn row_item(run: &Run<'_>, at: usize) -> Markup {
     let row = &run.rows[at];
     let mut changed_states = Vec::new();
     for node in 0..run.nodes.len() {
         let before = match at {
             0 => String::new(),
-            _ => state(&run.rows[at - 1].after, node),
+            _ => state(&run.rows[at - 1].states_after, node),
         };
-        let after = state(&row.after, node);
+        let after = state(&row.states_after, node);
         if after != before {
             changed_states.push((node, after));
         }
@@ -75,11 +72,10 @@ fn entry(run: &Run<'_>, at: usize) -> Markup {
         _ => describe(run, row),
     };
 
-    // `violates` marks the rows of the step that violates the property.
     html! {
-        li class=[row.violates.then_some("violates")] data-step=[row.step.map(|step| step.number)] {
+        li class=[row.violates_property.then_some("violates")] data-step=[row.step.map(|step| step.number)] {
             @if let Some(step) = row.step {
-                code { @if row.violates { strong { (tr!("diagram-violation")) } " " } (escape::line(&step.call)) }
+                code { @if row.violates_property { strong { (tr!("diagram-violation")) } " " } (escape::line(&step.call)) }
             }
             p {
                 span { (escape::line(&description)) }
@@ -135,7 +131,9 @@ fn describe_event(run: &Run<'_>, row: &Row<'_>) -> Option<String> {
         Event::Local { node, label } => at_node(node, label),
         Event::Crash { node } => at_node(node, &tr!("diagram-crashed")),
         Event::Restart { node } => at_node(node, &tr!("diagram-restarted")),
-        Event::Partition { .. } => tr!("diagram-partition", groups = groups(run, &row.after)),
+        Event::Partition { .. } => {
+            tr!("diagram-partition", groups = groups(run, &row.states_after))
+        }
         Event::Heal => tr!("diagram-healed"),
         Event::Note { label } => label.clone(),
         Event::Send { .. } | Event::State { .. } => return None,

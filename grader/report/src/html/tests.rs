@@ -38,7 +38,7 @@ fn a_reply_leaves_in_the_row_of_its_request() {
     let rows: Vec<_> = run
         .rows
         .iter()
-        .map(|row| (row.node, row.violates))
+        .map(|row| (row.node, row.violates_property))
         .collect();
 
     assert_eq!(rows, [(None, false), (Some(1), false), (None, true)]);
@@ -57,7 +57,7 @@ fn omitted_rows_keep_their_effects() {
     ]]);
     let run = Run::new(&diagram, 1);
 
-    assert!(run.truncated && run.rows[0].after.crashed.contains(&0));
+    assert!(run.truncated && run.rows[0].states_after.crashed.contains(&0));
     assert_eq!((run.rows.len(), run.messages[&1].row), (2, 0));
     assert_eq!(run.rows[1].step.map(|step| step.number), Some(1));
 }

@@ -122,10 +122,9 @@ pub(crate) fn write_first_fix(
         page.text(2, DIM, &tr!("also", text = view::join_phrases(remarks)));
     }
 
-    // Also show the findings of failed lints (`has_own_section`). They are quick to fix, and need
-    // not wait until all tests pass.
+    // Findings of lints are quick to fix, and need not wait until all tests pass.
     for failure in failures.iter().skip(1) {
-        if has_own_section(failure) {
+        if is_lint_with_findings(failure) {
             page.text(2, BOLD, &failure.title());
             write_reason(page, 4, card, exercise, failure);
             lints::write(page, 4, &failure.first().findings, MAX_LINT_FINDINGS);
@@ -135,7 +134,7 @@ pub(crate) fn write_first_fix(
 
 /// Returns whether a failure is a lint with findings, which is shown even if it is not the first
 /// failure.
-fn has_own_section(failure: &Failure<'_>) -> bool {
+fn is_lint_with_findings(failure: &Failure<'_>) -> bool {
     let check = failure.first();
     !check.findings.is_empty() && check.verdict != Verdict::NotRun
 }

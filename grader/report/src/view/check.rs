@@ -6,7 +6,7 @@ use moulinette_model::run_results::{Counterexample, CounterexampleStep, Measurem
 use moulinette_score::scorecard::{CheckScore, ExerciseScore, RequirementScore, Scorecard};
 
 use super::{MAX_INLINE_CHARS, concept, on_one_line};
-use crate::failures::{Failure, Section, candidates, suspects};
+use crate::failures::{Failure, Section, likely_requirements, possible_requirements};
 use crate::reason::{self, Facts, Row};
 use crate::{escape, lints};
 
@@ -37,10 +37,10 @@ pub fn subject(exercise: &ExerciseScore, failure: &Failure<'_>) -> Vec<String> {
     let mut lines = Vec::from_iter(failure.requirement(exercise).map(requirement));
     lines.extend(invariant(exercise, failure));
 
-    let tested = candidates(exercise, failure.first());
+    let tested = possible_requirements(exercise, failure.first());
     if tested.len() > 1 {
         let mut text = tr!("several-requirements", ids = list_ids(&tested));
-        let likely = suspects(exercise, failure.first());
+        let likely = likely_requirements(exercise, failure.first());
         if likely != tested {
             let remark = tr!("likely-requirements", ids = list_ids(&likely));
             text = tr!("joined", first = text, second = remark);
@@ -55,7 +55,7 @@ pub fn subject(exercise: &ExerciseScore, failure: &Failure<'_>) -> Vec<String> {
 /// break different invariants.
 pub fn section_heading(exercise: &ExerciseScore, section: &Section<'_>) -> Vec<String> {
     let first = &section.failures[0];
-    match candidates(exercise, first.first()).as_slice() {
+    match possible_requirements(exercise, first.first()).as_slice() {
         [] => Vec::new(),
         [only] => vec![requirement(only)],
         _ => subject(exercise, first),
@@ -82,7 +82,7 @@ pub fn likely_hints(
     failure: &Failure<'_>,
     shown: &[&RequirementScore],
 ) -> Vec<String> {
-    let likely = suspects(exercise, failure.first());
+    let likely = likely_requirements(exercise, failure.first());
     if likely.len() > MAX_HINTS {
         return Vec::new();
     }
@@ -135,7 +135,8 @@ pub fn hint(
 
 /// Returns the rows that tell the outcome of `check`, for a report that also states its [`subject`].
 pub(crate) fn rows(card: &Scorecard, exercise: &ExerciseScore, check: &CheckScore) -> Vec<Row> {
-    let is_subject = is_translated(exercise, check) && candidates(exercise, check).len() == 1;
+    let is_subject =
+        is_translated(exercise, check) && possible_requirements(exercise, check).len() == 1;
     let rule = if is_subject || sentence(check).is_empty() {
         String::new()
     } else {
@@ -147,12 +148,15 @@ pub(crate) fn rows(card: &Scorecard, exercise: &ExerciseScore, check: &CheckScor
 /// Returns the rule that `check` tests: the sentence of its author, or else its requirements, one
 /// on each line. That sentence exists in one language only, so translated requirements replace it.
 pub(crate) fn rule(exercise: &ExerciseScore, check: &CheckScore) -> String {
-    let likely = suspects(exercise, check);
+    let likely = likely_requirements(exercise, check);
     if is_translated(exercise, check) {
         return Vec::from_iter(likely.into_iter().map(requirement)).join("\n");
     }
 
-    match (sentence(check), candidates(exercise, check).as_slice()) {
+    match (
+        sentence(check),
+        possible_requirements(exercise, check).as_slice(),
+    ) {
         ("", [only]) => on_one_line(&only.text),
         (sentence, _) => sentence.to_owned(),
     }
@@ -165,7 +169,7 @@ pub(crate) fn sentence(check: &CheckScore) -> &str {
 
 /// Returns whether the reader gets a translation of the requirements of `check`.
 pub(crate) fn is_translated(exercise: &ExerciseScore, check: &CheckScore) -> bool {
-    let mut tested = candidates(exercise, check).into_iter();
+    let mut tested = possible_requirements(exercise, check).into_iter();
     tested.any(|it| it.text_translations.contains_key(&locale::current()))
 }
 

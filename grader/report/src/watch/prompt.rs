@@ -66,7 +66,7 @@ pub(super) fn hint(card: &Scorecard, exercise: &ExerciseScore) -> Vec<String> {
 
     let mut lines = Vec::new();
     let has_course = true;
-    for requirement in failures::suspects(exercise, failure.first()) {
+    for requirement in failures::likely_requirements(exercise, failure.first()) {
         lines.push(view::requirement(requirement));
         lines.extend(view::hint(card, exercise, requirement, has_course));
     }

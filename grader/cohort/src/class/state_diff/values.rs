@@ -124,8 +124,6 @@ pub(super) fn of_adjustments(text: &str) -> Values {
 
     let mut values = Values::new();
 
-    // The file consists of arrays of tables. `kind` is an array's name, such as `adjustment` or
-    // `choice`, and `entries` are its tables.
     for (kind, entries) in &file {
         let Value::Array(entries) = entries else {
             continue;

@@ -59,9 +59,6 @@ pub(super) fn inherit_judgements(
 
     let judgements = &class.state.judgements;
     for student in class.state.everyone() {
-        // List the pairs of an old and a new adjustment that may be a conversion. `choose_pairs`
-        // uses each adjustment at most once, and prefers the pairs that agree best. It returns the
-        // names under which the two judgements of each pair are stored.
         let before = adjustments_of(student, &saved_decisions);
         let after = adjustments_of(student, decisions);
         let pairs = scales.find_pairs(student, before, after, judgements);

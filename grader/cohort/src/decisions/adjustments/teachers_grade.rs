@@ -54,7 +54,8 @@ impl TeachersGrade {
     ) -> Result<bool, CohortError> {
         let state = &class.state;
         let mut comparer = WorkComparer::new(class);
-        if let Some(Choice::Attempt(number)) = adjustments::choice(state, decisions, student) {
+        if let Some(Choice::Attempt(number)) = adjustments::valid_choice(state, decisions, student)
+        {
             let chosen = state.version_of(student, Some(number));
             return comparer.is_unchanged(None, &self.versions, &chosen);
         }

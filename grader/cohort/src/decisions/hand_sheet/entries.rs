@@ -35,7 +35,7 @@ impl HandSheet {
     pub(crate) fn history(&self, state: &ClassState, student: &Student) -> History {
         let own_rows = self.rows_of(student.id.as_str());
         let Some(team) = team_owner(student) else {
-            return self.shared_history(state, student);
+            return self.team_history(state, student);
         };
 
         let is_replaced = |cell: &Cell| {
@@ -44,23 +44,23 @@ impl HandSheet {
         };
         let mut history = History::default();
         for row in self.rows_of(&team) {
-            let cells = row.cells.iter().filter(|cell| !is_replaced(cell));
+            let cells = row.filled_cells.iter().filter(|cell| !is_replaced(cell));
             self.add_entries(row, cells, state, student, &mut history);
         }
         for row in own_rows {
-            self.add_entries(row, row.cells.iter(), state, student, &mut history);
+            self.add_entries(row, row.filled_cells.iter(), state, student, &mut history);
         }
         history
     }
 
     /// Returns the sheet's entries about the team of `student`, without the rows of single members.
     /// For a student without a team, returns the entries of their own rows.
-    pub(crate) fn shared_history(&self, state: &ClassState, student: &Student) -> History {
+    pub(crate) fn team_history(&self, state: &ClassState, student: &Student) -> History {
         let owner = team_owner(student).unwrap_or_else(|| student.id.to_string());
 
         let mut history = History::default();
         for row in self.rows_of(&owner) {
-            self.add_entries(row, row.cells.iter(), state, student, &mut history);
+            self.add_entries(row, row.filled_cells.iter(), state, student, &mut history);
         }
         history
     }
@@ -72,7 +72,7 @@ impl HandSheet {
     pub(crate) fn values(&self, state: &ClassState) -> BTreeMap<String, Vec<Value>> {
         let mut values: BTreeMap<String, Vec<Value>> = BTreeMap::new();
         for row in self.rows().filter(|row| row.has_known_owner) {
-            for cell in &row.cells {
+            for cell in &row.filled_cells {
                 let mut key = format!("{} {}", row.owner, cell.criterion);
                 if !cell.has_points() {
                     key += " comment";
@@ -115,9 +115,7 @@ impl HandSheet {
     /// Returns `cell`, a filled cell in `row` of the sheet, as an entry about `student`: the
     /// entry that a marker would have saved on the marking page in order to give the same value.
     fn to_entry(&self, row: &Row, cell: &Cell, state: &ClassState, student: &Student) -> Entry {
-        // The cell's judgement, stored under a name such as `ada ex00/design 12`, says which
-        // versions of the work the cell is for. `UNKNOWN_UPLOAD` matches no upload, so such an
-        // entry never counts.
+        // An entry for an unknown upload never counts.
         let name = row.decision_name(cell);
         let mut versions = state.judged_versions(&name, row.attempt, student);
         if versions.is_empty() {

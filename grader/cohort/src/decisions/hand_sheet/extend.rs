@@ -8,7 +8,7 @@ use super::columns::{Columns, find_names, is_filled};
 use super::owners::team_owner;
 use crate::decisions::manual_criterion::ManualCriterion;
 use crate::disk::sheet::Sheet;
-use crate::{Student, safe_cell};
+use crate::{Student, escape_cell};
 
 /// The text of a new sheet. Excel needs the byte order mark in order to read UTF-8.
 const NEW_SHEET: &str = "\u{feff}id,team,name,attempt\n";
@@ -84,8 +84,7 @@ fn add_rows(sheet: &mut Sheet, parsed: &HandSheet, students: &[Student]) {
         let has_own_row = parsed.owners_with_rows.contains(student.id.as_str());
         let has_team_row = team.iter().any(|it| parsed.owners_with_rows.contains(it));
 
-        // An `unmatched` student only stands for an upload that fits nobody on the roster.
-        if student.unmatched || has_own_row || has_team_row {
+        if student.is_unmatched_author || has_own_row || has_team_row {
             continue;
         }
         let heading_and_key = if team.is_some() {
@@ -99,8 +98,7 @@ fn add_rows(sheet: &mut Sheet, parsed: &HandSheet, students: &[Student]) {
             .push(student.name_or_id());
     }
 
-    // Fill in only the owner and the names. `safe_cell` keeps a spreadsheet from reading a text as
-    // a formula.
+    // Fill in only the owner and the names.
     for ((heading, key), names) in names_by_owner {
         let key_column = match sheet.column(&[heading]) {
             Some(column) => column,
@@ -108,9 +106,9 @@ fn add_rows(sheet: &mut Sheet, parsed: &HandSheet, students: &[Student]) {
         };
 
         let mut line = vec![String::new(); sheet.header.len()];
-        line[key_column] = safe_cell(key);
+        line[key_column] = escape_cell(key);
         if let Some((name_column, _)) = find_names(sheet) {
-            line[name_column] = safe_cell(&names.join(", "));
+            line[name_column] = escape_cell(&names.join(", "));
         }
         sheet.lines.push(line);
     }

@@ -96,7 +96,7 @@ struct MarkedWork {
 impl<'a> Importer<'a> {
     fn record_row(&mut self, row: &Row) -> Result<(), CohortError> {
         let work = self.find_marked_work(row);
-        for cell in &row.cells {
+        for cell in &row.filled_cells {
             match cell.kind {
                 CellKind::Points { stated_maximum, .. } => {
                     self.record_points(row, cell, stated_maximum, work.clone())?;
@@ -127,12 +127,9 @@ impl<'a> Importer<'a> {
         // Without a maximum in the heading, use the maximum in the rubric that the author had.
         let mut maximum = stated_maximum.or_else(|| self.find_seen_maximum(row, cell));
 
-        // `old` is the judgement of the points that the previous run found in this cell. The new
-        // points are a correction if the old row had a mistake, and a conversion if the maximum
-        // differs. In both cases, the author is assumed not to have read any newer work.
-        //
-        // So if the work has changed since the old points, clear `work.versions`. The new points
-        // are then for no work, and do not count.
+        // The new points are a correction if the old row had a mistake, and a conversion if the
+        // maximum differs. In both cases, the author is assumed not to have read any newer work. So
+        // if the work has changed since, the new points are for no work, and do not count.
         if let Some((old_name, old)) = self.find_replaced_points(row, cell)
             && (old.has_mistake || old.maximum != maximum)
         {
@@ -155,9 +152,8 @@ impl<'a> Importer<'a> {
             }
         }
 
-        // If the class has seen these points before, `record` returns their existing judgement. A
-        // maximum in the heading still replaces that judgement's maximum. `has_mistake` lets a
-        // later run recognise a correction.
+        // Known points keep their judgement, but a maximum in the heading replaces its maximum. A
+        // mistake is recorded so that a later run can recognise the correction.
         let rows_of_owner = self.sheet.rows_of(&row.owner);
         let is_ambiguous = self.repeats_points_of_other_work(row, cell, &seen_version)?;
         let judgement = self.record(row, cell, work, maximum);

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::Student;
 use crate::disk::sheet::normalize;
-use crate::uploads::matching::spellings::{fold, is_placeholder};
+use crate::uploads::matching::spellings::{fold_spelling, is_placeholder};
 
 /// The start of the name of an owner that is a team.
 pub(super) const TEAM_PREFIX: &str = "team ";
@@ -71,7 +71,7 @@ impl Owners {
 
     /// Returns whether `full_name` is known in the class, but belongs to another owner than `owner`.
     pub(super) fn is_name_of_other(&self, full_name: &str, owner: &str) -> bool {
-        match self.owners_by_full_name.get(&fold(full_name)) {
+        match self.owners_by_full_name.get(&fold_spelling(full_name)) {
             Some(owners) => !owners.contains(owner),
             None => false,
         }
@@ -114,12 +114,11 @@ fn index_by_full_name(students: &[&Student]) -> BTreeMap<String, BTreeSet<String
     let mut owners_by_name: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
     let mut members_by_team: BTreeMap<String, Vec<&Student>> = BTreeMap::new();
     for &student in students {
-        // An `unmatched` student only stands for an upload that fits nobody on the roster.
-        if student.unmatched {
+        if student.is_unmatched_author {
             continue;
         }
         let owners = owners_by_name
-            .entry(fold(student.name_or_id()))
+            .entry(fold_spelling(student.name_or_id()))
             .or_default();
         owners.insert(student.id.to_string());
         if let Some(team) = team_owner(student) {
@@ -132,7 +131,7 @@ fn index_by_full_name(students: &[&Student]) -> BTreeMap<String, BTreeSet<String
         // Folding drops commas and spaces, so this equals the folded form of `Ada Lee, Bo Kim`.
         let all_names: String = members
             .iter()
-            .map(|member| fold(member.name_or_id()))
+            .map(|member| fold_spelling(member.name_or_id()))
             .collect();
         let owners = owners_by_name.entry(all_names).or_default();
         owners.insert(team);

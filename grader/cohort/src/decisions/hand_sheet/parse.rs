@@ -29,22 +29,19 @@ pub(super) fn parse(
     let sheet = Sheet::parse_strictly(text).map_err(|error| vec![Problem::Unreadable(error)])?;
     let reader = Reader::new(&sheet, &criteria, students)?;
 
-    // `check_headings` returns the filled columns that name no manual criterion, so that the
-    // instructor can be told that they are unused.
     parsed.unused_columns = reader.check_headings()?;
 
     // A heading such as `name (state 3)` says which state of the class this copy of the sheet was
     // written for.
     parsed.state_number = find_names(&sheet).and_then(|(_, state_number)| state_number);
 
-    // Rows are numbered as a spreadsheet shows them. `row.cells` has only the filled cells of
-    // points and comments.
+    // Rows are numbered as a spreadsheet shows them.
     for (number, texts) in (HEADER_ROW + 1..).zip(&sheet.lines) {
         let mut row = reader.read_row(number, texts);
         if row.has_known_owner {
             parsed.owners_with_rows.insert(row.owner.clone());
         }
-        if row.cells.is_empty() {
+        if row.filled_cells.is_empty() {
             continue;
         }
 
@@ -113,8 +110,8 @@ impl<'a> Reader<'a> {
                 continue;
             }
 
-            // `columns` has the criterion's first column of points and first column of comments.
-            // Any other column for that criterion is a duplicate.
+            // Only the first columns of points and of comments count. Any other column is a
+            // duplicate.
             let mut criteria = self.criteria.iter();
             match criteria.find(|(criterion, _)| criterion.name == heading.criterion) {
                 Some((_, columns)) if columns.contains(column) => {}
@@ -134,8 +131,6 @@ impl<'a> Reader<'a> {
     /// `number` is the row's number in a spreadsheet, and `texts` has the text of each cell.
     /// Mistakes are collected in the returned row.
     fn read_row(&self, number: usize, texts: &[String]) -> Row {
-        // The owner is in the column `id` or `team`. `find` allows for changes by a spreadsheet,
-        // such as `429` for `0429`.
         let (owner_column, written_owner) = self.find_written_owner(texts);
         let known_owner = self.owners.find(&written_owner);
         let mut row = Row {
@@ -143,7 +138,7 @@ impl<'a> Reader<'a> {
             has_known_owner: known_owner.is_some(),
             number,
             attempt: None,
-            cells: Vec::new(),
+            filled_cells: Vec::new(),
             mistakes: Vec::new(),
         };
 
@@ -163,7 +158,7 @@ impl<'a> Reader<'a> {
 
             let comment = text_in(texts, columns.comment);
             if !comment.is_empty() {
-                row.cells.push(Cell {
+                row.filled_cells.push(Cell {
                     criterion: criterion.clone(),
                     text: comment.to_owned(),
                     kind: CellKind::Comment,
@@ -289,7 +284,7 @@ impl<'a> Reader<'a> {
         }
 
         // The number is stored in a standard form, so that `12.0` and `12` are the same decision.
-        row.cells.push(Cell {
+        row.filled_cells.push(Cell {
             criterion: criterion.clone(),
             text: number.map_or_else(|| text.to_owned(), |number| number.to_string()),
             kind: CellKind::Points {

@@ -88,7 +88,10 @@ fn extending_keeps_every_cell_and_the_dialect() {
     );
 
     let parsed = parse(&wider, &["design"]).unwrap();
-    let texts = parsed.rows_of("007")[0].cells.iter().map(|cell| &cell.text);
+    let texts = parsed.rows_of("007")[0]
+        .filled_cells
+        .iter()
+        .map(|cell| &cell.text);
     assert_eq!(Vec::from_iter(texts), ["12.5", "Clear;\n\"short\""]);
 }
 
@@ -147,7 +150,8 @@ fn headings_give_the_maximum_and_the_state() {
         &["design"],
     )
     .unwrap();
-    let CellKind::Points { stated_maximum, .. } = sheet.rows_of("ada")[0].cells[0].kind else {
+    let CellKind::Points { stated_maximum, .. } = sheet.rows_of("ada")[0].filled_cells[0].kind
+    else {
         panic!("the cell has points");
     };
     assert_eq!(stated_maximum, Some(Points::from_hundredths(3000)));

@@ -102,8 +102,6 @@ impl Marking {
             let history = store.history(student);
             let mut standing = store.standing(student, &history, &student.counted_version())?;
 
-            // A `remark` is the content of a comment. Skip the students to whom no comment applies
-            // the deduction.
             let mut comments = standing.current_comments().into_iter();
             if !comments.any(|(_, remark)| remark.deduction.as_ref() == Some(&edit.deduction)) {
                 continue;
@@ -159,8 +157,7 @@ impl Marking {
             Action::Deduction(definition)
         };
 
-        // `replaces` names the earlier definitions that the marker saw. The entry's version is
-        // empty, because a deduction belongs to no upload.
+        // The entry's version is empty, because a deduction belongs to no upload.
         Ok(Entry {
             replaces: edit.replaces,
             ..Entry::new(marker, id, "", &criterion.exercise, action)

@@ -38,7 +38,6 @@ impl Deductions {
     /// Works out the current deductions from all markers' definitions in `history`, and from the
     /// deductions that the `criteria` prepare. The texts of the latter are taken in `language`.
     pub(super) fn new(history: History, criteria: &[ManualCriterion], language: Language) -> Self {
-        // Each definition is a `Deduction` with one version. `ids` has the order of the list.
         let mut ids = Vec::new();
         let mut definitions_by_id: BTreeMap<String, Vec<Deduction>> = BTreeMap::new();
         for criterion in criteria {

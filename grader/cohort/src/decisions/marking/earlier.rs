@@ -81,8 +81,7 @@ impl<'a> Standing<'a> {
 
         // A group has the entries on one other version of one exercise. The group is open while
         // some of its entries are *unreviewed*, that is, neither carried over nor dismissed.
-        for group in self.others.iter().filter(|group| self.is_open(group)) {
-            // `resubmission` has the exercise's files as they were marked, and as they are now.
+        for group in self.other_work.iter().filter(|group| self.is_open(group)) {
             let resubmission = Resubmission::read(class, group, &self.version);
 
             // Offer the old points only where all markers agreed on them.
@@ -135,8 +134,7 @@ impl<'a> Standing<'a> {
         let mut actions = Vec::new();
 
         // A group has the entries on one other version of the exercise.
-        for group in self.others.iter().filter(|it| it.exercise == exercise) {
-            // The `MARKER/ID` of each entry that makes up the points which are copied from `group`.
+        for group in self.other_work.iter().filter(|it| it.exercise == exercise) {
             let mut copied_points = BTreeSet::new();
 
             // The groups are newest first. A criterion leaves the list at the first group that has
@@ -193,7 +191,6 @@ impl<'a> Standing<'a> {
 
             let author = remark.author.as_ref().unwrap_or(&entry.marker);
 
-            // The field `comment` is the copy's ID, which is derived from the original entry.
             let mut copy = Remark {
                 author: (author != marker).then(|| author.clone()),
                 comment: storage::digest(reference.as_bytes()),
@@ -201,9 +198,8 @@ impl<'a> Standing<'a> {
                 ..remark.clone()
             };
 
-            // `full_text` puts the deduction's text before the comment's own text.
             if !is_part_of_points {
-                copy.text = self.full_text(remark);
+                copy.text = self.text_with_deduction(remark);
                 copy.deduction = None;
                 if copy.text.is_empty() {
                     continue;

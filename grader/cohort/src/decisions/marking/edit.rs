@@ -104,10 +104,8 @@ impl Marking {
         let files = MarkerFiles::read_for(dir, Some(student))?;
         let store = self.store(&files);
 
-        // `history` has the earlier entries. An edit is for the student's whole team, so the
-        // history leaves out the sheet's rows for single members. If it has an entry with this
-        // `id`, the edit was saved before.
-        let history = store.shared_history(student);
+        // An edit is for the whole team, and is saved once even if it is sent twice.
+        let history = store.team_history(student);
         if history.find(marker, id).is_some() {
             return Ok(());
         }
@@ -339,7 +337,7 @@ impl Editor<'_> {
     /// dealt with.
     fn review_other_work(&self, exercise: &ExerciseId) -> Result<Entry, RequestError> {
         let mut entry = self.new_entry(exercise, Action::Review);
-        for group in &self.standing.others {
+        for group in &self.standing.other_work {
             if group.exercise == exercise {
                 let references = group.tally.entries.iter().map(|it| it.reference());
                 entry.replaces.extend(references);

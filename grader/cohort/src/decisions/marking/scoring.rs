@@ -91,7 +91,7 @@ impl Standing<'_> {
         let mut comment = Comment {
             criterion: None,
             place: remark.place.clone(),
-            text: self.full_text(remark),
+            text: self.text_with_deduction(remark),
             deducted: None,
             added: None,
         };

@@ -25,7 +25,7 @@ pub(crate) struct Standing<'a> {
     pub(super) current: BTreeMap<&'a ExerciseId, Tally<'a>>,
     /// The entries that were made on other work than the current upload has. There is one group for
     /// each exercise and each version of its files. The newest group is first.
-    pub(super) others: Vec<OtherWork<'a>>,
+    pub(super) other_work: Vec<OtherWork<'a>>,
 }
 
 /// The entries on one exercise that were made for other files than the current upload has.
@@ -39,7 +39,7 @@ pub(super) struct OtherWork<'a> {
 }
 
 impl<'a> Standing<'a> {
-    /// Sorts `history`, all markers' entries about `student`, into `current` and `others`.
+    /// Sorts `history`, all markers' entries about `student`, into `current` and `other_work`.
     /// `version` identifies the current upload. `rules` has the class's manual criteria and
     /// deductions.
     ///
@@ -58,7 +58,7 @@ impl<'a> Standing<'a> {
             history,
             version: version.to_owned(),
             current: BTreeMap::new(),
-            others: Vec::new(),
+            other_work: Vec::new(),
         };
 
         let mut comparer = WorkComparer::new(class);
@@ -72,7 +72,7 @@ impl<'a> Standing<'a> {
         }
 
         // Find the number of the student's last attempt that has each group's files.
-        for group in &mut standing.others {
+        for group in &mut standing.other_work {
             let mut attempts = student.attempts.iter();
             let index =
                 attempts.rposition(|it| class.state.upload_of(it).has_version(group.version));
@@ -81,22 +81,22 @@ impl<'a> Standing<'a> {
 
         // Put the newest group first. The sheet records no times, so the order of the attempts
         // decides before the times of the entries.
-        standing.others.sort_by_key(|group| {
+        standing.other_work.sort_by_key(|group| {
             let times = group.tally.entries.iter().filter_map(|it| it.known_time());
             (group.attempt, times.max())
         });
-        standing.others.reverse();
+        standing.other_work.reverse();
         Ok(standing)
     }
 
-    /// Adds `entry` to the group in `self.others` that is on the same files, or to a new group.
+    /// Adds `entry` to the group in `self.other_work` that is on the same files, or to a new group.
     fn add_to_other_work(
         &mut self,
         entry: &'a Entry,
         comparer: &mut WorkComparer<'_>,
     ) -> Result<(), CohortError> {
         let exercise = &entry.exercise;
-        for group in &mut self.others {
+        for group in &mut self.other_work {
             if group.exercise == exercise
                 && comparer.is_unchanged(Some(exercise), &entry.versions(), group.version)?
             {
@@ -105,7 +105,7 @@ impl<'a> Standing<'a> {
             }
         }
 
-        self.others.push(OtherWork {
+        self.other_work.push(OtherWork {
             exercise,
             version: &entry.version,
             attempt: None,
@@ -140,11 +140,10 @@ impl<'a> Standing<'a> {
             }
         }
 
-        // `problems` lists the lines of markers' files and the rows of the sheet that cannot be
-        // read. Such a line may hold different points for any criterion, so every criterion counts
-        // as disputed.
+        // An unreadable line may hold different points for any criterion, so every criterion then
+        // counts as disputed.
         let is_disputed = distinct_points.len() > 1 || !self.history.problems.is_empty();
-        let mut other_work = self.others.iter();
+        let mut other_work = self.other_work.iter();
         let stage = if is_disputed {
             Stage::Disputed
         } else if let Some(obstacle) = first_obstacle {
@@ -222,7 +221,9 @@ impl<'a> Standing<'a> {
             return false;
         };
         let current_points = current.assessments(criterion);
-        current_points.iter().any(|it| it.row() != Some(origin.row))
+        current_points
+            .iter()
+            .any(|it| it.sheet_row() != Some(origin.row))
     }
 
     /// Returns the entries in `group` that give points for `criterion` on other work, and that
@@ -287,7 +288,7 @@ impl<'a> Standing<'a> {
 
     /// Returns the text of the deduction that `remark` applies, if any, followed by the remark's
     /// own text. A deleted deduction has no text, so the result may be empty.
-    pub(super) fn full_text(&self, remark: &Remark) -> String {
+    pub(super) fn text_with_deduction(&self, remark: &Remark) -> String {
         let id = remark.deduction.as_deref();
         let deduction = id.and_then(|id| self.rules.deductions.get(id));
         match deduction.filter(|deduction| !deduction.is_deleted) {

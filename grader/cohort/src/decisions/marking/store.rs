@@ -57,8 +57,8 @@ impl<'a> Store<'a> {
 
     /// Returns the entries that `student` shares with their team. An edit on the marking page is
     /// for the whole team, so it must neither copy nor set aside the sheet's row for one member.
-    pub(super) fn shared_history(&self, student: &Student) -> History {
-        let of_sheet = self.sheet.shared_history(&self.class.state, student);
+    pub(super) fn team_history(&self, student: &Student) -> History {
+        let of_sheet = self.sheet.team_history(&self.class.state, student);
         self.add_marker_files(of_sheet, student)
     }
 

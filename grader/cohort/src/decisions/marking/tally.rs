@@ -124,11 +124,8 @@ impl<'a> Tally<'a> {
     pub(super) fn assessments(&self, criterion: &CriterionId) -> Vec<Assessment<'a>> {
         let mut assessments = Assessments::new();
 
-        // Collect each marker's starting points. The last entry replaces the earlier ones, and a
-        // `start` of `None` withdraws the points.
-        //
-        // The key is the marker and, for an entry from the sheet, the row's number. Each row of the
-        // sheet thus counts as a separate marker.
+        // A marker's last entry replaces or withdraws the earlier points. Each row of the sheet
+        // counts as a separate marker.
         for &entry in &self.entries {
             if let Action::Points {
                 criterion: id,
@@ -185,8 +182,7 @@ impl<'a> Tally<'a> {
         }
 
         // An assessment is overruled only if all its entries are, so the assessment counts again as
-        // soon as its marker changes it. Collecting into an `Option` gives `None` if any entry is
-        // not overruled.
+        // soon as its marker changes it.
         for assessment in assessments.values_mut() {
             let entries = assessment.entries.iter();
             let overrulers: Option<BTreeSet<&MarkerName>> = entries
@@ -221,7 +217,7 @@ impl<'a> Assessment<'a> {
     }
 
     /// Returns the number of the row that has the points, if the marker is the sheet.
-    pub(super) fn row(&self) -> Option<usize> {
+    pub(super) fn sheet_row(&self) -> Option<usize> {
         self.entries[0].row()
     }
 
@@ -273,7 +269,7 @@ impl<'a> Assessment<'a> {
             return Ok(start.points);
         }
 
-        let remedy = match self.row() {
+        let remedy = match self.sheet_row() {
             Some(_) => {
                 format!("convert them, and end their heading with `(max {current_maximum})`")
             }
@@ -292,7 +288,7 @@ impl<'a> Assessment<'a> {
         let times = self.entries.iter().filter_map(|entry| entry.known_time());
         Given {
             marker: self.marker().clone(),
-            row: self.row(),
+            sheet_row: self.sheet_row(),
             is_for_one_member: self.is_for_one_member(),
             time: times.max(),
             start: self.start.map(|start| start.points),

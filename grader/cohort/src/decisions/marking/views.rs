@@ -79,7 +79,8 @@ pub struct Given {
     /// The marker who gave the points.
     pub marker: MarkerName,
     /// The number of the row that has the points, if the marker is the sheet.
-    pub row: Option<usize>,
+    #[serde(rename = "row")]
+    pub sheet_row: Option<usize>,
     /// Whether the points are from the sheet's row for one member of a team.
     pub is_for_one_member: bool,
     /// The time of the marker's last change to the points. The sheet records no times.

@@ -35,7 +35,7 @@ impl<'a> Standing<'a> {
         for criterion in &self.rules.criteria {
             texts.extend(self.describe_unusable_points(criterion));
         }
-        for group in &self.others {
+        for group in &self.other_work {
             let waiting = self.list_waiting(group, attempt);
             for marks in waiting {
                 texts.insert(marks.describe(group, attempt, &self.mark_command()));
@@ -52,7 +52,6 @@ impl<'a> Standing<'a> {
     /// Returns messages for the instructor about the markers' points for `criterion` on the current
     /// upload: one for each marker whose points cannot be used, and one if the markers disagree.
     fn describe_unusable_points(&self, criterion: &ManualCriterion) -> Vec<String> {
-        // `given` has each marker's points. Points that another marker has overruled do not count.
         let mut counting = self.criterion_marks(criterion).given;
         counting.retain(|given| given.overruled_by.is_empty());
 
@@ -75,9 +74,8 @@ impl<'a> Standing<'a> {
         }
 
         if distinct_points.len() > 1 {
-            // Only points from the sheet have a `row`.
             let mut remedy = format!("settle it with `{}`", self.mark_command());
-            if counting.iter().any(|given| given.row.is_some()) {
+            if counting.iter().any(|given| given.sheet_row.is_some()) {
                 remedy += " or in the sheet";
             }
             texts.push(format!(
@@ -98,7 +96,7 @@ impl<'a> Standing<'a> {
     /// `attempt` is the number of the current upload, if the student has one.
     pub(super) fn describe_waiting_member_rows(&self, attempt: Option<usize>) -> Vec<String> {
         let mut texts = Vec::new();
-        for group in &self.others {
+        for group in &self.other_work {
             for waiting in self.list_waiting(group, attempt) {
                 if waiting.origin.is_some_and(|row| row.is_for_one_member) {
                     let reason = waiting.describe(group, attempt, &self.mark_command());
@@ -136,8 +134,7 @@ impl<'a> Standing<'a> {
     fn describe_unknown_criteria(&self) -> Vec<String> {
         let mut texts = Vec::new();
         for (exercise, tally) in &self.current {
-            // Collect the criteria that the markers use. A criterion without `assessments` has no
-            // points left, because the markers withdrew them.
+            // A criterion whose points were all withdrawn is not in use.
             let mut used_ids = BTreeSet::new();
             for entry in &tally.entries {
                 if let Action::Points { criterion, .. } = &entry.action
@@ -165,7 +162,7 @@ impl<'a> Standing<'a> {
 
 /// Names the marker of `given` in a message, with the row if the marker is the sheet.
 fn name_source(given: &Given) -> String {
-    match given.row {
+    match given.sheet_row {
         Some(row) => format!("{} (row {row})", given.marker),
         None => given.marker.to_string(),
     }

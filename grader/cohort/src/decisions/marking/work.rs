@@ -76,7 +76,6 @@ impl Marking {
     pub fn work(&self, student: &str) -> Result<Work, CohortError> {
         let student = self.student(student)?;
 
-        // `upload` is the version of the upload that counts, by which its stored files are found.
         let upload = student.counted_version();
         let card: Option<Scorecard> =
             match storage::read(&self.class.dir.join(student.scorecard_path()))? {
@@ -119,9 +118,8 @@ fn describe(
     for (path, text) in stored.texts {
         let is_graded = stored.graded.contains(&path);
 
-        // `is_starter` has a flag for each line, which is true if the line is unchanged from the
-        // starter. The language of the student's starter is not recorded, so take the language with
-        // which the file shares the most lines.
+        // The language of the student's starter is not recorded, so take the language with which
+        // the file shares the most lines.
         let digests = digest_lines(&text);
         let originals = starter.and_then(|it| it.get(&path)).into_iter().flatten();
         let is_starter = originals

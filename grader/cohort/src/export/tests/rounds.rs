@@ -23,7 +23,7 @@ fn export(dir: &TempDir, sheet: &str, mark: f64, allowed: &[Withheld]) -> String
     let students = students(&moodle(&["Ada_1"]), None);
     let rows = rows(&students, &[mark]);
     let mut worksheet = Worksheet::parse(sheet.as_bytes()).unwrap();
-    worksheet.recall(dir.path(), FILE).unwrap();
+    worksheet.load_export_history(dir.path(), FILE).unwrap();
 
     let filled = worksheet.fill(&rows, allowed).unwrap();
     filled.history.save(dir.path(), FILE).unwrap();
@@ -210,7 +210,7 @@ fn canvas_keeps_the_grade_of_a_teacher() {
     ] {
         let text = format!("Student,ID,Section,Lab (5)\nPoints Possible,,,100\nAda,9,S,{grade}");
         let mut gradebook = Gradebook::parse(text.as_bytes(), None).unwrap();
-        gradebook.recall(dir.path(), FILE).unwrap();
+        gradebook.load_export_history(dir.path(), FILE).unwrap();
 
         let filled = gradebook.fill(&rows(&students, &[mark]), &[]).unwrap();
         filled.history.save(dir.path(), FILE).unwrap();

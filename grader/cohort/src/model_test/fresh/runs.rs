@@ -150,7 +150,7 @@ impl Directory {
             let earlier = class.state.latest_roster();
             let roster = files.read(earlier.as_ref(), rules, &class.exercises())?;
             let download = self.copy_in(class, delivery)?;
-            class.state.take_in(download, roster);
+            class.state.add_and_match(download, roster);
         } else {
             class.follow_worksheet(files, rules)?;
         }

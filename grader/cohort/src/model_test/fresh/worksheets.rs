@@ -32,7 +32,7 @@ fn export(class: &Directory, (grade, day): (Option<f64>, u32)) -> Export {
     );
     let dir = class.fixture.path("class");
     let mut worksheet = Worksheet::parse(text.as_bytes()).unwrap();
-    worksheet.recall(&dir, WORKSHEET).unwrap();
+    worksheet.load_export_history(&dir, WORKSHEET).unwrap();
     let review = Review {
         worksheet: Some(worksheet.clone()),
         gradebook: None,

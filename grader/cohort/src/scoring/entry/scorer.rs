@@ -50,7 +50,7 @@ impl<'a> Scorer<'a> {
     /// Returns how the attempt that counts is selected for `student`: by the instructor's
     /// `[[choice]]` if there is one, and otherwise by the course's rule.
     pub(crate) fn choice(&self, student: &Student) -> Choice {
-        let own = adjustments::choice(&self.class.state, &self.decisions, student);
+        let own = adjustments::valid_choice(&self.class.state, &self.decisions, student);
         own.unwrap_or(Choice::Rule(self.catalog.rules.attempts))
     }
 
@@ -174,14 +174,10 @@ impl<'a> Scorer<'a> {
         let attempt = student.attempt(number);
         let upload = self.class.state.upload_of(attempt);
 
-        // `record` holds the stored results of the upload, and is `None` if the upload is not
-        // graded yet.
-        let record = self.class.record(upload)?;
+        let record = self.class.read_results(upload)?;
         let questions = self.class.ask_about_crates(record.as_ref());
 
-        // `describe_unread` gives a reason if the stored upload lacks an exercise that was added to
-        // the class later.
-        let mut entry = if let Some(reason) = self.describe_unread(student, number) {
+        let mut entry = if let Some(reason) = self.describe_missing_exercise(student, number) {
             Entry::unmarked(student, Status::Pending, reason)
         } else if let Some(reason) = record.as_ref().and_then(Record::failure) {
             Entry::unmarked(student, Status::Failed, reason)
@@ -211,7 +207,11 @@ impl<'a> Scorer<'a> {
     /// Returns `None` for an earlier attempt under the rule `best`. Such an attempt may be gone
     /// from the LMS, so that it can never be read again. It therefore still competes for the best
     /// mark, with only the exercises that were stored.
-    pub(crate) fn describe_unread(&self, student: &Student, number: usize) -> Option<String> {
+    pub(crate) fn describe_missing_exercise(
+        &self,
+        student: &Student,
+        number: usize,
+    ) -> Option<String> {
         let state = &self.class.state;
         let upload = state.upload_of(student.attempt(number));
         let exercise = upload.unread(self.catalog.packages.keys())?;

@@ -69,7 +69,7 @@ pub(super) fn review_choice(
 fn describe_later_arrival(chosen: &Numbered<'_>, others: &[Numbered<'_>]) -> Option<String> {
     let later = others
         .iter()
-        .find(|other| other.upload.download > chosen.upload.download)?;
+        .find(|other| other.upload.download_number > chosen.upload.download_number)?;
     Some(format!(
         "attempt {} counts by your choice, although attempt {} arrived later",
         chosen.number, later.number
@@ -94,15 +94,17 @@ fn describe_incomplete(state: &ClassState, student: &Student) -> Option<String> 
 fn describe_departure(state: &ClassState, student: &Student, counted: &Upload) -> Option<String> {
     let team = &counted.found.authors;
     let mut attempts = student.attempts.iter();
-    let is_in_latest_download = attempts.any(|attempt| state.upload_of(attempt).is_current);
+    let is_in_latest_download =
+        attempts.any(|attempt| state.upload_of(attempt).is_in_latest_download);
     if team.len() <= 1 || is_in_latest_download {
         return None;
     }
 
     let is_teammate = |author: &Author| team.iter().any(|member| member.is_same(author));
     let mut uploads = state.uploads.iter();
-    let successor =
-        uploads.find(|upload| upload.is_current && upload.found.authors.iter().any(is_teammate))?;
+    let successor = uploads.find(|upload| {
+        upload.is_in_latest_download && upload.found.authors.iter().any(is_teammate)
+    })?;
     Some(format!(
         "`{}` counts, but its other authors have handed in `{}` without this student; check the team",
         counted.name, successor.name
@@ -116,12 +118,12 @@ fn describe_returned_attempt(
     counted: &Numbered<'_>,
     others: &[Numbered<'_>],
 ) -> Option<String> {
-    if counted.upload.is_current {
+    if counted.upload.is_in_latest_download {
         return None;
     }
 
     let earlier = others.iter().find(|other| {
-        other.upload.is_current
+        other.upload.is_in_latest_download
             && attempts::order(other.attempt, counted.attempt, &state.uploads).is_lt()
     })?;
     Some(format!(
@@ -181,14 +183,14 @@ pub(super) fn review_time(
         return Some(Attention::new(Concern::Time, text));
     }
 
-    // The course's time zone and due date affected how the roster's times were read. `outdated_by`
-    // names either setting if the setting has changed since, so that the stored times may be wrong.
+    // The course's time zone and due date affected how the roster's times were read. If either has
+    // changed since, the stored times may be wrong.
     let rules = &scorer.catalog.rules;
     let exercises = scorer.catalog.packages.keys();
     let last_due = exercises.filter_map(|id| student.due_date(rules, id)).max();
     if let Some(due) = last_due
         && let Some(roster) = &state.roster
-        && let Some(setting) = roster.outdated_by(rules, due)
+        && let Some(setting) = roster.changed_time_setting(rules, due)
     {
         let text = format!(
             "the course's {setting} has changed since the roster or the worksheet was read; give it again"
@@ -200,7 +202,7 @@ pub(super) fn review_time(
     // earlier download but has the same submission time, the roster probably still has that
     // attempt's time.
     for other in counted.alternatives(state, student) {
-        let arrived_earlier = other.upload.download < counted.upload.download;
+        let arrived_earlier = other.upload.download_number < counted.upload.download_number;
         if arrived_earlier && other.attempt.submitted_at == time {
             let text = "the attempt that counts has the time of an earlier one; give a roster with its own time";
             return Some(Attention::new(Concern::Time, text));

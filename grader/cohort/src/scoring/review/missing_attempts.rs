@@ -2,7 +2,8 @@
 //!
 //! Gradescope and Classroom 50 list all attempts of a student, but a download has the files of only
 //! one attempt. Their readers record the times of the other attempts in
-//! [`Found::unexported`](crate::Found::unexported), and the same rule applies to both platforms.
+//! [`Found::unexported_times`](crate::Found::unexported_times), and the same rule applies to both
+//! platforms.
 
 use jiff::Timestamp;
 
@@ -60,7 +61,7 @@ fn find_latest_missing(state: &ClassState, student: &Student) -> Option<MissingA
     for attempt in &student.attempts {
         let found = &state.upload_of(attempt).found;
         stored_times.extend(found.submitted_at);
-        for &time in &found.unexported {
+        for &time in &found.unexported_times {
             let platform = found.platform;
             listed.push(MissingAttempt { time, platform });
         }
@@ -91,7 +92,7 @@ mod tests {
             let found = Found {
                 platform,
                 submitted_at: Some(january(day)),
-                unexported: other_days.iter().map(january).collect(),
+                unexported_times: other_days.iter().map(january).collect(),
                 ..Found::default()
             };
             state.uploads.push(Upload {

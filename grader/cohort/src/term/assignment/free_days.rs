@@ -1,6 +1,6 @@
 //! Scores late work again from its stored results, with free late days.
 
-use super::{Graded, final_mark, is_replaced, wrong_course};
+use super::{GradedAssignment, final_mark, is_replaced, wrong_course};
 use crate::disk::layout::{ADJUSTMENTS, HAND_MARKS};
 use crate::scoring::entry::{Entry, Scorer};
 use crate::term::{ReadCatalog, TermError};
@@ -12,7 +12,7 @@ use moulinette_model::advise;
 use moulinette_model::attempts::AttemptRule;
 use moulinette_model::term::Work;
 
-impl Graded {
+impl GradedAssignment {
     /// Loads the exercises of the class with `read`, and checks that they still have the checks
     /// that the class was graded with.
     ///
@@ -85,19 +85,19 @@ impl Graded {
     }
 
     /// Spends up to `days_left` free late days on `work`, which is one student's result for this
-    /// assignment, and updates the mark in `work`. `place` is the student's index in the class.
+    /// assignment, and updates the mark in `work`. `index_in_class` is the student's index in the
+    /// class.
     ///
     /// If the new mark is not final, makes the work pending, and returns a remark that says why.
-    pub(crate) fn spend(
+    pub(crate) fn spend_free_days(
         &self,
         scorer: &Scorer<'_>,
-        place: usize,
+        index_in_class: usize,
         days_left: u32,
         work: &mut Work,
     ) -> Result<Option<Attention>, CohortError> {
-        let student = &self.class.state.students[place];
+        let student = &self.class.state.students[index_in_class];
 
-        // `before` is the mark with the whole late deduction.
         let Work::Marked { before, .. } = *work else {
             return Ok(None);
         };
@@ -105,9 +105,7 @@ impl Graded {
             return Ok(None);
         }
 
-        // `entry` holds the new scorecard and the new row of grades. `offered_days` is the number
-        // of free days that `entry` was scored with. That is normally all of `days_left`, even if
-        // the work needs fewer.
+        // Normally all remaining days are offered, even if the work needs fewer.
         let (entry, offered_days) = self.rescore(scorer, student, days_left)?;
         let row = &entry.row;
 
@@ -119,8 +117,7 @@ impl Graded {
             return Ok(Some(self.note(Concern::Pending, &text)));
         };
 
-        // `charged_days` is the number of days late that would cost points without free days. Use
-        // at most that many free days. Any charged days that remain still reduce the mark.
+        // Free days are spent only on days that would cost points.
         let charged_days = self.charged_days(&entry)?;
         let free_days = offered_days.min(charged_days);
         *work = Work::Marked {
@@ -187,15 +184,13 @@ impl Graded {
             }
         }
 
-        // Find out whether fewer free days give the same mark. The search starts at the number of
-        // days for which the recorded attempt lost points (`charged_days`).
+        // Fewer free days may give the same mark.
         let without_free_days = scorer.mark_with_free_days(student, 0)?;
         let fewest_days = self.charged_days(&without_free_days)?;
         let most_days = row_with_all_days.days_late.min(days_left);
         for days in fewest_days..most_days {
             let entry = scorer.mark_with_free_days(student, days)?;
 
-            // `mark_at_most` is the upper bound of a mark that is still provisional.
             let has_same_mark = entry.row.mark == row_with_all_days.mark
                 && entry.row.mark_at_most == row_with_all_days.mark_at_most;
             if has_same_mark {

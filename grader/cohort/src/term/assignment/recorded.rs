@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use super::{Graded, final_mark, is_replaced};
+use super::{GradedAssignment, final_mark, is_replaced};
 use crate::decisions::adjustments;
 use crate::disk::layout::{ADJUSTMENTS, HAND_MARKS};
 use crate::export::Dispute;
@@ -71,16 +71,16 @@ enum NotFinal {
     Adjustments(#[from] CohortError),
 }
 
-impl Graded {
+impl GradedAssignment {
     /// Returns a student's result for this assignment, with the mark that the class recorded, its
     /// weight and its due date. Also returns a remark if the work is missing or pending, or if the
     /// mark is questionable.
     ///
-    /// `place` is the student's index in the class, or `None` if the class lacks the student.
-    /// `rules` are the rules of the whole term.
+    /// `index_in_class` is the student's index in the class, or `None` if the class lacks the
+    /// student. `rules` are the rules of the whole term.
     pub(crate) fn entry(
         &self,
-        place: Option<usize>,
+        index_in_class: Option<usize>,
         rules: &CourseRules,
     ) -> (TermEntry, Option<Attention>) {
         let mut entry = TermEntry {
@@ -94,13 +94,13 @@ impl Graded {
             work: Work::Missing,
             is_dropped: false,
         };
-        let Some(place) = place else {
+        let Some(index_in_class) = index_in_class else {
             entry.due = self.due();
             let text = "not in this class, which counts as 0; to excuse the work, add the student to its roster";
             return (entry, Some(self.note(Concern::Roster, text)));
         };
 
-        let student = &self.class.state.students[place];
+        let student = &self.class.state.students[index_in_class];
         entry.due = self.due_of(student);
 
         let drops_marks = rules
@@ -165,8 +165,8 @@ impl Graded {
         // Most errors refer to the HTML page of the class, which shows the attention list.
         let page = dir.join(PAGE);
 
-        // `unannounced` is set while a run has saved changes but not yet recorded their marks.
-        let is_run_finished = state.unannounced.is_none();
+        // A run saves its changes before it records their marks.
+        let is_run_finished = state.unannounced_changes.is_none();
         let outcome = match state.marks.get(&student.id) {
             Some(outcome) if is_run_finished => outcome,
             _ => return Err(NotFinal::Unfinished { dir }),
@@ -175,8 +175,6 @@ impl Graded {
             return Ok(Work::Excused(reason.clone()));
         }
 
-        // A concern is a kind of attention. `Failed` means that one of the student's uploads could
-        // not be read.
         if student.has_concern(Concern::Failed) {
             return Err(NotFinal::UnreadableUpload { page });
         }

@@ -72,7 +72,7 @@ fn key_values(student: &Student) -> Vec<KeyValue> {
 ///
 /// The records of each class are linked to the people of the earlier classes: first by email
 /// address, then by ID, then by name. Each record that is left over is a new person.
-pub(super) fn link<'a>(classes: &[&'a ClassState]) -> Vec<Records<'a>> {
+pub(super) fn group_by_person<'a>(classes: &[&'a ClassState]) -> Vec<Records<'a>> {
     let mut linker = Linker {
         people: Vec::new(),
         person_by_value: BTreeMap::new(),
@@ -104,16 +104,16 @@ fn records_of(class: &ClassState) -> Vec<Record<'_>> {
     for (place, student) in class.students.iter().enumerate() {
         records.push(Record {
             student,
-            place: Some(place),
+            index_in_class: Some(place),
         });
     }
     for student in &class.removed {
         records.push(Record {
             student,
-            place: None,
+            index_in_class: None,
         });
     }
-    records.retain(|record| !record.student.unmatched);
+    records.retain(|record| !record.student.is_unmatched_author);
     records
 }
 

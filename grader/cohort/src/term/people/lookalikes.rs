@@ -23,8 +23,6 @@ enum Likeness {
 pub(super) fn find(people: &[Records<'_>]) -> Vec<Option<Attention>> {
     let mut remarks = vec![None; people.len()];
 
-    // Each group holds the people who have a similar ID or a similar name, the `likeness`. A group
-    // maps a person's index in `people` to the student as a class lists them.
     for (likeness, group) in group_by_likeness(people) {
         let is_by_name = matches!(likeness, Likeness::Name(_));
 
@@ -139,7 +137,7 @@ fn group_by_likeness<'a>(
 fn likenesses(student: &Student) -> Vec<Likeness> {
     let mut likenesses = Vec::new();
     if !is_numbered(student) {
-        likenesses.push(Likeness::Id(spellings::fold(student.id.as_str())));
+        likenesses.push(Likeness::Id(spellings::fold_spelling(student.id.as_str())));
     }
 
     // A rotation moves the first words of the name to its end. Taking the smallest rotation makes

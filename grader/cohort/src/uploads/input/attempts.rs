@@ -172,12 +172,12 @@ pub(super) fn number(attempts: &mut Vec<Loaded>, exercises: &[ExerciseId]) {
         _ => false,
     });
 
-    // `parts` locates the files in the download, which is not needed once they have been read.
+    // The places of the files in the download are not needed once the files have been read.
     for (attempt, _) in attempts.iter_mut() {
         attempt.parts.clear();
     }
 
-    // `version` is a label that tells attempts apart, so a single attempt needs none.
+    // A single attempt needs no label.
     if let [(only, _)] = &mut attempts[..] {
         only.version.clear();
         return;
@@ -195,9 +195,8 @@ pub(super) fn number(attempts: &mut Vec<Loaded>, exercises: &[ExerciseId]) {
 
     let mut previous_sequence = 0_u64;
     for (attempt, _) in attempts {
-        // An attempt has a `Conflict` note if its order is unknown. Such attempts keep their equal
-        // `sequence`, so that none counts as the latest. The instructor must then choose one,
-        // unless their marks agree.
+        // If the order of attempts is unknown, none may count as the latest. The instructor must
+        // then choose an attempt, unless their marks agree.
         let is_unordered = attempt
             .notes
             .iter()

@@ -86,8 +86,7 @@ pub(super) fn take_uploads(
     }
 
     // The remaining scores have no clone, perhaps because cloning failed. Their authors must not
-    // look absent, so each gets an upload without files (`parts`), which is later reported as
-    // failed.
+    // look absent, so each gets an upload without files, which is later reported as failed.
     for (name, own_scores) in scores_by_clone {
         if let Some(owner) = name.strip_prefix(&prefix) {
             let mut upload = describe_clone(&name, owner, &own_scores, None);
@@ -241,12 +240,11 @@ fn describe_clone(name: &str, owner: &str, scores: &[&Score], head: Option<&str>
         upload.late = score.is_late;
     }
 
-    // Only the working tree is graded. Record the times of the other submissions in `unexported`,
-    // the attempts whose files the download lacks. The set removes duplicates, because each member
-    // of a team has a score for the same submission.
+    // Only the working tree is graded, so the other submissions have only a time. The set removes
+    // duplicates, because each member of a team has a score for the same submission.
     let mut other_times: BTreeSet<_> = scores.iter().filter_map(|score| score.time).collect();
     other_times.retain(|&time| Some(time) != upload.submitted_at);
-    upload.unexported = other_times.into_iter().collect();
+    upload.unexported_times = other_times.into_iter().collect();
     upload
 }
 

@@ -60,8 +60,6 @@ impl Input {
         exercises: &[ExerciseId],
         output: &Path,
     ) -> Result<Self, CohortError> {
-        // `tree` reads folders and archives alike. `folder` lists the files and subfolders of the
-        // folder that holds the uploads, which may be nested in the download.
         let mut tree = open_tree(path, output)?;
         let mut folder = enter_class_folder(&mut tree, path, exercises)?;
 
@@ -75,7 +73,6 @@ impl Input {
             return Err(LayoutError::OneSubmission(command).at(path));
         }
 
-        // A download of Classroom 50 is recognised by its `scores.csv`, whose text is `scores`.
         let scores = match platform {
             None | Some(Platform::Classroom50) => classroom50::read_scores(&tree),
             Some(_) => None,
@@ -144,15 +141,14 @@ fn enter_class_folder(
         return Ok(root);
     };
 
-    // `Platform::Folders` means that no name follows the naming pattern of an LMS. If the
-    // subfolder's own name follows such a pattern, the subfolder is the upload of a single student.
-    let is_lms_upload = detect_platform(&root.entries) != Platform::Folders;
+    // A subfolder whose own name follows the pattern of an LMS is a single student's upload.
+    let is_lms_upload = detect_platform(&root.entries).is_lms();
     if is_lms_upload {
         return Ok(root);
     }
 
     let inner_entries = tree.list(subfolder)?;
-    let holds_lms_download = detect_platform(&inner_entries) != Platform::Folders;
+    let holds_lms_download = detect_platform(&inner_entries).is_lms();
 
     // Archives often wrap their contents in a folder, and so does Classroom 50, whose folder has
     // `_submissions_` in its name. Such a folder is entered unless it looks like one student's
@@ -248,8 +244,7 @@ fn add_entries(
 ) -> io::Result<Vec<String>> {
     let mut ignored = Vec::new();
 
-    // `entries` lacks the hidden names, which start with a dot. They are ignored except in a Moodle
-    // download, where a group called `.NET` would have such a name.
+    // Names that start with a dot are ignored, except that a Moodle group may be called `.NET`.
     let hidden = tree.list_hidden()?;
     if platform == Platform::Moodle {
         entries.extend(hidden);
@@ -263,9 +258,7 @@ fn add_entries(
             continue;
         };
 
-        // `parsed` is an upload that consists of this file or folder alone. Merge `parsed` into the
-        // upload of the same name. Its `parts`, the list of its files, are taken out first, so that
-        // a new upload does not get them twice.
+        // Take the files out before merging, so that a new upload does not get them twice.
         let parts = mem::take(&mut parsed.parts);
         let is_late = parsed.late;
 

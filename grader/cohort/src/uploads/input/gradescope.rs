@@ -79,7 +79,7 @@ fn parse_submission(folder: String, fields: &Yaml) -> Result<Found, MetadataErro
             .map(parse_author)
             .collect(),
         submitted_at: Some(submitted_at),
-        unexported: other_times,
+        unexported_times: other_times,
         ..Found::default()
     })
 }

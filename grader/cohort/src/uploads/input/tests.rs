@@ -250,7 +250,7 @@ submission_5:
             ("submission_5/ex00/src/lib.rs", b""),
         ]);
         assert_eq!(
-            found[0].unexported,
+            found[0].unexported_times,
             [format!("2027-01-0{day}T20:00Z").parse().unwrap()]
         );
     }
@@ -414,7 +414,7 @@ fn other_classroom50_submissions_are_recorded_as_unexported() {
             ("scores.csv", scores.as_bytes()),
             (&format!("ds-2027-hw-1-group-1/{file}"), b"aaaaaa2000\n"),
         ]);
-        let times = input.uploads[0].unexported.iter();
+        let times = input.uploads[0].unexported_times.iter();
         let days: Vec<String> = times.map(|time| time.strftime("%d").to_string()).collect();
         assert_eq!(days, expected_days);
     }

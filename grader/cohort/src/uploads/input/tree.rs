@@ -85,8 +85,7 @@ impl Tree {
             });
         }
 
-        // Any other archive is extracted at once, within a size limit for the whole class. The
-        // temporary folder is deleted when `_scratch` is dropped.
+        // Any other archive is extracted at once, within a size limit for the whole class.
         let (root, scratch) = create_private_folder()?;
         let mut budget = CLASS_BUDGET;
         archive::extract(path, &root, &mut budget)?;

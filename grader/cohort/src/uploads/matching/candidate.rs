@@ -16,7 +16,7 @@ impl<'a> Forms<'a> {
         Self {
             exact: text,
             lower: text.to_lowercase(),
-            folded: spellings::fold(text),
+            folded: spellings::fold_spelling(text),
         }
     }
 }
@@ -37,7 +37,7 @@ pub(super) struct Candidate<'a> {
     pub(super) moodle_name: String,
     pub(super) canvas_name: String,
     pub(super) team: Forms<'a>,
-    pub(super) moodle_teams: [String; 2],
+    pub(super) moodle_team_spellings: [String; 2],
     pub(super) canvas_team: String,
 }
 
@@ -60,7 +60,7 @@ impl<'a> Candidate<'a> {
             moodle_name: spellings::moodle_person(&student.name),
             canvas_name: spellings::canvas_person(&student.name),
             team: Forms::of(&student.team),
-            moodle_teams: spellings::moodle_group(&student.team),
+            moodle_team_spellings: spellings::moodle_group(&student.team),
             canvas_team: spellings::canvas_group(&student.team),
         }
     }

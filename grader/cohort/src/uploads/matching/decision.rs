@@ -38,14 +38,14 @@ pub(crate) enum Doubt {
 pub(super) struct Decision {
     /// The indices of the roster's lines that fit: the owners if the match is certain, and
     /// otherwise the possible owners.
-    pub(super) lines: Vec<usize>,
+    pub(super) fitting_lines: Vec<usize>,
     pub(super) outcome: Result<Basis, Doubt>,
 }
 
 impl Decision {
     fn certain(basis: Basis, lines: Vec<usize>) -> Self {
         Self {
-            lines,
+            fitting_lines: lines,
             outcome: Ok(basis),
         }
     }
@@ -89,7 +89,7 @@ fn doubt_namesakes(claims: &[Claim<'_>], decisions: &mut [Decision]) {
     for (index, decision) in decisions.iter().enumerate() {
         if let Ok(basis) = decision.outcome {
             let is_team = basis == Basis::Team;
-            let owner = (is_team, decision.lines.clone());
+            let owner = (is_team, decision.fitting_lines.clone());
             claims_by_owner.entry(owner).or_default().push(index);
         }
     }
@@ -210,7 +210,7 @@ impl WeighedClaim<'_> {
             _ => Doubt::Ambiguous,
         };
         Decision {
-            lines,
+            fitting_lines: lines,
             outcome: Err(doubt),
         }
     }

@@ -94,11 +94,11 @@ pub(super) fn weigh(claim: Claim<'_>, candidates: &[Candidate<'_>], has_groups: 
 }
 
 /// Returns whether two texts are equal and not empty.
-fn same(a: &str, b: &str) -> bool {
+fn known_and_equal(a: &str, b: &str) -> bool {
     !a.is_empty() && a == b
 }
 
 /// Returns whether two texts contradict each other. An empty text contradicts nothing.
-fn differ(a: &str, b: &str) -> bool {
+fn known_and_different(a: &str, b: &str) -> bool {
     !a.is_empty() && !b.is_empty() && a != b
 }

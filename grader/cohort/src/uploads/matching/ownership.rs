@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use super::decision::Basis;
 use super::{Authorship, NO_UPLOAD};
 use crate::uploads::roster::Line;
-use crate::{Attention, Author, Concern, Platform, Student, Upload, safe_cell};
+use crate::{Attention, Author, Concern, Platform, Student, Upload, escape_cell};
 
 /// A set of indices into the class's list of uploads.
 pub(super) type UploadSet = BTreeSet<usize>;
@@ -35,7 +35,6 @@ pub(super) fn assign(
     let named_in_roster: UploadSet = own_uploads.iter().flatten().copied().collect();
 
     for authorship in authorships {
-        // Skip doubtful matches. `basis` says whether an ID, a name or a team's name has matched.
         let Ok(basis) = authorship.decision.outcome else {
             continue;
         };
@@ -51,7 +50,7 @@ pub(super) fn assign(
             continue;
         }
 
-        for &index in &authorship.decision.lines {
+        for &index in &authorship.decision.fitting_lines {
             let line = &lines[index];
             if !line.upload.is_empty() {
                 continue;
@@ -110,7 +109,7 @@ fn uploads_named(name: &str, uploads: &[Upload]) -> UploadSet {
     let mut named = UploadSet::new();
     for (index, upload) in uploads.iter().enumerate() {
         // The name may have been copied from `grades.csv`, where it is escaped.
-        if upload.name.trim() == name || safe_cell(&upload.name).trim() == name {
+        if upload.name.trim() == name || escape_cell(&upload.name).trim() == name {
             named.insert(index);
         }
     }
@@ -152,7 +151,6 @@ fn complete_identity(student: &mut Student, author: &Author, platform: Platform)
         student.lms_id.clone_from(&author.lms_id);
     }
 
-    // Record which platform the student's number is from. `Folders` stands for none in particular.
     let is_platform_unknown = student.lms_platform == Platform::Folders;
     if is_platform_unknown && student.lms_id == author.lms_id {
         student.lms_platform = platform;

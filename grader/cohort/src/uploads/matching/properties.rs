@@ -29,7 +29,7 @@ proptest! {
         let (uploads, authors) = world.download();
         let all = students(&uploads, Some(&world.roster(|_| String::new())));
 
-        for student in all.iter().filter(|student| !student.unmatched) {
+        for student in all.iter().filter(|student| !student.is_unmatched_author) {
             for at in held(student) {
                 prop_assert!(is_among(student.id.as_str(), &authors[at]), "{} has {}", student.id, uploads[at].name);
             }
@@ -37,7 +37,7 @@ proptest! {
 
         for (at, upload) in uploads.iter().enumerate() {
             let holder = all.iter().find(|student| held(student).contains(&at));
-            let is_accounted_for = holder.is_some_and(|holder| !holder.unmatched || !holder.attention.is_empty());
+            let is_accounted_for = holder.is_some_and(|holder| !holder.is_unmatched_author || !holder.attention.is_empty());
             prop_assert!(is_accounted_for, "{} is lost", upload.name);
         }
     }
@@ -55,7 +55,7 @@ proptest! {
         let (uploads, authors) = world.download();
         let all = students(&uploads, Some(&world.roster(|_| String::new())));
 
-        for student in all.iter().filter(|student| !student.unmatched) {
+        for student in all.iter().filter(|student| !student.is_unmatched_author) {
             let own = (0..uploads.len()).filter(|at| is_among(student.id.as_str(), &authors[*at]));
             prop_assert_eq!(held(student), Vec::from_iter(own), "{}", student.id);
         }
@@ -66,7 +66,7 @@ proptest! {
         let (uploads, authors) = world.download();
         let own = |id: &str| Vec::from_iter((0..uploads.len()).filter(|at| is_among(id, &authors[*at])));
         let cell = |person: &Person| Vec::from_iter(own(person.id).iter().map(|at| &*uploads[*at].name)).join("|");
-        for student in students(&uploads, Some(&world.roster(cell))).iter().filter(|student| !student.unmatched) {
+        for student in students(&uploads, Some(&world.roster(cell))).iter().filter(|student| !student.is_unmatched_author) {
             prop_assert_eq!(held(student), own(student.id.as_str()), "{}", student.id);
         }
     }

@@ -27,7 +27,7 @@ pub(super) fn suggest_owners(
     let decision = &authorship.decision;
 
     // Take the lines that the author fits, except those whose `upload` cell says `none`.
-    let mut possible_owners = decision.lines.clone();
+    let mut possible_owners = decision.fitting_lines.clone();
     possible_owners.retain(|&index| lines[index].upload != NO_UPLOAD);
     if possible_owners.is_empty() {
         let text = format!(
@@ -47,7 +47,6 @@ pub(super) fn suggest_owners(
     );
     let remark = Attention::new(Concern::Unmatched, text);
 
-    // `Inexact` is the doubt for exactly one student or team that fits approximately.
     let has_single_owner = decision.outcome == Err(Doubt::Inexact);
     for index in possible_owners {
         students[index].attention.push(remark.clone());

@@ -15,7 +15,7 @@ const NEGATED: &str =
     "team group groupe partner pair applicable available assigned yet equipe binome objet encore";
 
 /// Removes case, accents and punctuation: `Zoé O'Neil` becomes `zoeoneil`.
-pub(crate) fn fold(name: &str) -> String {
+pub(crate) fn fold_spelling(name: &str) -> String {
     let ascii = deunicode::deunicode(name).to_lowercase();
     ascii.replace(|c: char| !c.is_alphanumeric(), "")
 }
@@ -25,7 +25,7 @@ pub(crate) fn fold(name: &str) -> String {
 ///
 /// `Ada Example` gives `adaexample` and `exampleada`.
 pub(crate) fn rotations(name: &str) -> Vec<String> {
-    let words: Vec<String> = name.split([' ', ',', '_']).map(fold).collect();
+    let words: Vec<String> = name.split([' ', ',', '_']).map(fold_spelling).collect();
     let mut rotations = Vec::new();
     for start in 0..words.len() {
         let rotation = words[start..].concat() + &words[..start].concat();
@@ -38,7 +38,7 @@ pub(crate) fn rotations(name: &str) -> Vec<String> {
 
 /// Returns whether `team` stands for having no team, as `N/A` and Moodle's default group do.
 pub(crate) fn is_placeholder(team: &str) -> bool {
-    let folded = fold(team);
+    let folded = fold_spelling(team);
     let is_negation = NEGATIONS.split(' ').any(|word| folded.starts_with(word))
         && NEGATED.split(' ').any(|word| folded.ends_with(word));
     folded.is_empty()

@@ -52,7 +52,7 @@ fn outcome(platform: Platform, text: &str, entries: &[&str]) -> String {
 
     let mut descriptions = Vec::new();
     for student in students(&uploads, Some(&roster(text))) {
-        if student.unmatched {
+        if student.is_unmatched_author {
             continue;
         }
         let mut description = format!("{}:", student.id);

@@ -77,7 +77,7 @@ impl UnlistedAuthors {
 
                 // If there is a roster, this student is only a placeholder for an upload that fits
                 // nobody on it.
-                student.unmatched = remark.is_some();
+                student.is_unmatched_author = remark.is_some();
 
                 let index = self.students.len();
                 self.students.push(student);

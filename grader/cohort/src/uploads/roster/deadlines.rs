@@ -86,10 +86,7 @@ impl Roster {
             let has_course_dues = section_dues == course_dues;
 
             // Moodle's due date is not personal if the course or the student's section has the same
-            // date. `remove_shared_due` then removes the date from the line.
-            //
-            // `self.course_due` remembers the latest of the course's dates that were removed, to
-            // notice later if the course changes its date.
+            // date. The course's date is remembered, to notice later if the course changes it.
             let removed_course_due = remove_shared_due(line, &course_dues);
             if has_course_dues {
                 self.course_due = self.course_due.max(removed_course_due);
@@ -214,7 +211,6 @@ fn compare_delays(line: &Line, course_due: &Zoned, grace: SignedDuration) -> Opt
         return None;
     }
 
-    // `to_student` fills in Moodle's times where the instructor gave none.
     let with_moodle_times = line.to_student();
 
     // The due date is the later of the course's, plus the days of extension, and the personal one.
@@ -226,8 +222,7 @@ fn compare_delays(line: &Line, course_due: &Zoned, grace: SignedDuration) -> Opt
     let delay = with_moodle_times.submitted_at?.duration_since(due);
     let is_late = delay > grace;
 
-    // Moodle shows a rounded delay, which stands for a range. It shows none for work on time. Its
-    // times also lack their seconds, which `TOLERANCE` allows for.
+    // Moodle shows a rounded delay, which stands for a range. It shows none for work on time.
     let Some((least_in_moodle, greatest_in_moodle)) = status.late else {
         return is_late.then_some("on time according to Moodle, but late by the course's due date");
     };

@@ -127,22 +127,20 @@ impl Cells<'_> {
             upload: self.text(Column::Upload).to_owned(),
             moodle,
             group_change: None,
-            written: None,
+            as_written: None,
         })
     }
 
     /// Reads a student from this line of a roster: their identity, team and section, and the times
     /// that the instructor gave.
     fn student(&self) -> Result<Student, LineError> {
-        // `text` gives the cell in the column with this meaning, and `all` gives the cells of all
-        // such columns. `OtherId` is a login or a student number from an LMS.
         let mut student = Student {
             id: self.id()?,
             name: self.full_name(),
             email: self.text(Column::Email).to_owned(),
             lms_id: self.lms_number().to_owned(),
             lms_platform: self.columns.platform,
-            identifiers: [self.all(Column::Id), self.all(Column::OtherId)].concat(),
+            identifiers: [self.all_texts(Column::Id), self.all_texts(Column::OtherId)].concat(),
             on_roster: true,
             team: self.text(Column::Team).to_owned(),
             section: self.text(Column::Section).to_owned(),
@@ -157,10 +155,9 @@ impl Cells<'_> {
             if student.lms_id.is_empty() {
                 student.lms_id = self.text(Column::Username).to_owned();
             } else {
-                // The instructor has added the numbers of another platform. `Folders` stands for an
-                // unknown one.
+                // The instructor has added the numbers of another, unknown platform.
                 student.lms_platform = Platform::Folders;
-                student.identifiers.extend(self.all(Column::Username));
+                student.identifiers.extend(self.all_texts(Column::Username));
             }
         }
         Ok(student)
@@ -238,7 +235,7 @@ impl Cells<'_> {
     }
 
     /// Returns the values of all columns with this meaning.
-    fn all(&self, column: Column) -> Vec<String> {
+    fn all_texts(&self, column: Column) -> Vec<String> {
         let cells = self.columns.cells(self.values, column);
         cells.into_iter().map(str::to_owned).collect()
     }

@@ -7,7 +7,7 @@ use jiff::tz::TimeZone;
 use super::columns::{Column, Columns};
 use super::{RosterError, parse_lines};
 use crate::disk::sheet::Sheet;
-use crate::{Student, StudentId, safe_cell};
+use crate::{Student, StudentId, escape_cell};
 
 /// Returns a copy of `roster`, the contents of a CSV file, with suggested uploads in its column
 /// `upload`. The column is added if need be.
@@ -34,11 +34,10 @@ pub(crate) fn fill(roster: &[u8], students: &[Student]) -> Result<Option<Sheet>,
         if let Some(student) = students_by_id.get(&line.student.id)
             && !student.suggestion.is_empty()
         {
-            // `safe_cell` keeps a spreadsheet from reading a name as a formula.
             let names: Vec<String> = student
                 .suggestion
                 .iter()
-                .map(|name| safe_cell(name))
+                .map(|name| escape_cell(name))
                 .collect();
             sheet.lines[index][upload_column] = names.join(" | ");
             is_changed = true;

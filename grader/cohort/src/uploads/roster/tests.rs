@@ -291,13 +291,16 @@ fn roster_is_outdated_by_another_zone_or_an_earlier_due_date() {
     for (submitted_at, expected) in [("17:30", Some("time zone")), ("17:30Z", None)] {
         let text = format!("id,submitted_at\nada,2027-03-05T{submitted_at}");
         let roster = read(Some(&text), None, None, None);
-        assert_eq!(roster.outdated_by(&rules, due), expected);
+        assert_eq!(roster.changed_time_setting(&rules, due), expected);
     }
 
     let line = ["No submission", "Friday, 5 March 2027, 6:00 PM", "-"];
     let text = worksheet(ENGLISH, &[line]);
     let roster = read(None, Some(&text), Some("Europe/Paris"), None);
-    assert_eq!(roster.outdated_by(&rules, due), None);
+    assert_eq!(roster.changed_time_setting(&rules, due), None);
     let earlier = time("04T17:00").unwrap();
-    assert_eq!(roster.outdated_by(&rules, earlier), Some("due date"));
+    assert_eq!(
+        roster.changed_time_setting(&rules, earlier),
+        Some("due date")
+    );
 }

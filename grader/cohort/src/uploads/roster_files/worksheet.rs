@@ -43,7 +43,7 @@ impl Roster {
     /// Returns whether this is a Moodle worksheet whose IDs are Moodle's participant numbers.
     fn is_worksheet(&self) -> bool {
         self.lines.iter().all(|line| {
-            let is_completed = line.written.is_some();
+            let is_completed = line.as_written.is_some();
             line.moodle.is_some()
                 && !is_completed
                 && line.student.id.as_str() == line.student.lms_id
@@ -71,15 +71,12 @@ impl Roster {
     ///
     /// The instructor's own values stay, and the values from an earlier worksheet are replaced.
     fn completed_by(mut self, worksheet: &Self) -> Self {
-        // Find each student's line in the worksheet. `as_written` is the student as the instructor
-        // described them, without the values from an earlier worksheet.
         let students: Vec<&Student> = self.lines.iter().map(Line::as_written).collect();
         let matches = matching::find_lines(&students, &worksheet.lines);
 
         let mut unmatched_ids = Vec::new();
         for (line, matched) in self.lines.iter_mut().zip(matches) {
-            // A student needs exactly one line. `line.moodle` is set if an earlier worksheet had
-            // the student.
+            // A student needs exactly one line.
             match matched.as_deref() {
                 Ok(&[index]) => line.complete_from(&worksheet.lines[index]),
                 _ if line.moodle.is_some() => line.warn(
@@ -105,7 +102,7 @@ impl Line {
     /// Returns the student as the instructor wrote them in the roster, without the values that a
     /// Moodle worksheet has added.
     fn as_written(&self) -> &Student {
-        self.written.as_deref().unwrap_or(&self.student)
+        self.as_written.as_deref().unwrap_or(&self.student)
     }
 
     /// Adds `text` to this student's attention items, as a problem with the roster. Does nothing if
@@ -136,13 +133,12 @@ impl Line {
         let participant = &worksheet_line.student;
 
         // Go back to the instructor's own cells, so that values from an earlier worksheet are
-        // replaced. `self.written` is the saved copy of these cells, if a worksheet has completed
-        // this line before. `self.moodle` is the status from the last worksheet, if any.
-        if let Some(written) = &self.written {
+        // replaced.
+        if let Some(written) = &self.as_written {
             self.student = Student::clone(written);
         } else if self.moodle.is_none() {
             // This is the first worksheet, so the line has only the instructor's cells. Save them.
-            self.written = Some(Box::new(self.student.clone()));
+            self.as_written = Some(Box::new(self.student.clone()));
         } else {
             // An earlier worksheet served as the roster, so there is no saved copy. It is not known
             // which cells are the instructor's. A team that differs is therefore kept and reported.

@@ -30,7 +30,6 @@ impl Scorer<'_> {
         let student = automatic.row.student;
         let attempt = automatic.row.attempt;
 
-        // `history` has the markers' entries for this student, on any of the student's uploads.
         let history = self.hand_marks.history(student);
 
         // There is nothing to add if the attempt has no scorecard, or if there are neither manual
@@ -134,7 +133,7 @@ impl Scorer<'_> {
         let upload = self.class.state.upload_of(attempt);
 
         // The results were usable a moment ago, but other processes share the directory.
-        let Some(Record::Graded(grading)) = self.class.record(upload)? else {
+        let Some(Record::Graded(grading)) = self.class.read_results(upload)? else {
             let student = row.student.id.clone();
             return Err(ResultsError::Changed { student }.into());
         };

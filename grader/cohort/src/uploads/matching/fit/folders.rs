@@ -1,6 +1,6 @@
 //! Weighs the name of a folder, or of the owner of a Classroom 50 clone.
 
-use super::{Evidence, Fit, differ, same};
+use super::{Evidence, Fit, known_and_different, known_and_equal};
 use crate::Platform;
 use crate::uploads::matching::candidate::{Candidate, Forms};
 use crate::uploads::matching::spellings;
@@ -20,28 +20,30 @@ pub(super) fn weigh_folder(folder: &Forms<'_>, candidate: &Candidate<'_>) -> Fit
 /// too weak for a match, but makes a match with another student doubtful. `Similar` is weaker
 /// still.
 fn folder_as_person(folder: &Forms<'_>, candidate: &Candidate<'_>) -> Evidence {
-    // `ids` are the student's logins, numbers and email address. `same` never matches an empty
-    // text.
     let student = candidate.student;
     let ids = &candidate.identifiers;
-    let is_id = ids.iter().any(|id| same(folder.exact, id.exact));
-    let is_id_but_for_case = ids.iter().any(|id| same(&folder.lower, &id.lower));
+    let is_id = ids.iter().any(|id| known_and_equal(folder.exact, id.exact));
+    let is_id_but_for_case = ids
+        .iter()
+        .any(|id| known_and_equal(&folder.lower, &id.lower));
     let is_email_address = folder.exact.contains('@');
 
     if is_id || (is_email_address && is_id_but_for_case) {
         return Evidence::Id;
     }
-    if same(folder.exact, &student.name) {
+    if known_and_equal(folder.exact, &student.name) {
         return Evidence::Name;
     }
-    if is_id_but_for_case || same(&folder.lower, &candidate.lower_name) {
+    if is_id_but_for_case || known_and_equal(&folder.lower, &candidate.lower_name) {
         return Evidence::Rival;
     }
 
     // The mailbox is the part of the email address before the `@`.
-    let is_like_id = ids.iter().any(|id| same(&folder.folded, &id.folded));
+    let is_like_id = ids
+        .iter()
+        .any(|id| known_and_equal(&folder.folded, &id.folded));
     let is_mailbox = match student.email.split_once('@') {
-        Some((mailbox, _domain)) => same(folder.exact, mailbox),
+        Some((mailbox, _domain)) => known_and_equal(folder.exact, mailbox),
         None => false,
     };
     if is_like_id || is_mailbox || candidate.has_name_like(&folder.folded) {
@@ -60,11 +62,11 @@ fn folder_as_person(folder: &Forms<'_>, candidate: &Candidate<'_>) -> Evidence {
 /// Returns the strongest evidence that `folder` is named after the candidate's team.
 fn folder_as_team(folder: &Forms<'_>, candidate: &Candidate<'_>) -> Evidence {
     let team = &candidate.team;
-    if same(folder.exact, team.exact) {
+    if known_and_equal(folder.exact, team.exact) {
         Evidence::Name
-    } else if same(&folder.lower, &team.lower) {
+    } else if known_and_equal(&folder.lower, &team.lower) {
         Evidence::Rival
-    } else if same(&folder.folded, &team.folded) {
+    } else if known_and_equal(&folder.folded, &team.folded) {
         Evidence::Similar
     } else if candidate.has_team {
         as_part_of(folder, &team.lower)
@@ -120,7 +122,7 @@ fn is_github_user(username: &Forms<'_>, email: &str, candidate: &Candidate<'_>) 
     let has_username_as_id = candidate
         .identifiers
         .iter()
-        .any(|id| same(&username.lower, &id.lower));
-    same(&account_email, &roster_email)
-        || (has_username_as_id && !differ(&account_email, &roster_email))
+        .any(|id| known_and_equal(&username.lower, &id.lower));
+    known_and_equal(&account_email, &roster_email)
+        || (has_username_as_id && !known_and_different(&account_email, &roster_email))
 }

@@ -3,9 +3,9 @@
 
 use std::iter;
 
-use super::{Evidence, Fit, same};
+use super::{Evidence, Fit, known_and_equal};
 use crate::uploads::matching::candidate::Candidate;
-use crate::uploads::matching::spellings::{self, fold};
+use crate::uploads::matching::spellings::{self, fold_spelling};
 use crate::{Author, Platform};
 
 /// The weakest evidence that an upload is a student's: a number in the upload's name is the
@@ -17,9 +17,9 @@ const ONLY_A_NUMBER: Evidence = Evidence::Part(0);
 ///
 /// Moodle before 4.1 writes `Group-Full Name` for each member of a group.
 pub(super) fn folded_endings(name: &str) -> Vec<String> {
-    let mut endings = vec![fold(name)];
+    let mut endings = vec![fold_spelling(name)];
     for (dash, _) in name.match_indices('-') {
-        endings.push(fold(&name[dash + 1..]));
+        endings.push(fold_spelling(&name[dash + 1..]));
     }
     endings
 }
@@ -44,7 +44,7 @@ pub(super) fn weigh_moodle(
     }
 
     let roster_number = candidate.number_on(Platform::Moodle);
-    let is_same_number = same(roster_number, &author.lms_id);
+    let is_same_number = known_and_equal(roster_number, &author.lms_id);
     let is_similar_name = endings.iter().any(|name| candidate.has_name_like(name));
     let is_anonymous = endings.iter().any(|name| name == "participant");
     let needs_no_name = candidate.student.name.is_empty() && !has_groups;
@@ -57,7 +57,7 @@ pub(super) fn weigh_moodle(
     // An exact name gives `Evidence::Name` only if the roster has no Moodle number for the student.
     let person = if is_same_number && (is_similar_name || is_anonymous || needs_no_name) {
         Evidence::Id
-    } else if roster_number.is_empty() && same(&author.name, &candidate.moodle_name) {
+    } else if roster_number.is_empty() && known_and_equal(&author.name, &candidate.moodle_name) {
         Evidence::Name
     } else if is_similar_name {
         Evidence::Similar
@@ -67,15 +67,13 @@ pub(super) fn weigh_moodle(
         Evidence::None
     };
 
-    // `moodle_teams` has the spellings that Moodle's downloads give to the name of the candidate's
-    // team.
     let team = if candidate
-        .moodle_teams
+        .moodle_team_spellings
         .iter()
-        .any(|team| same(&author.name, team))
+        .any(|team| known_and_equal(&author.name, team))
     {
         Evidence::Name
-    } else if same(folded_name, &candidate.team.folded) {
+    } else if known_and_equal(folded_name, &candidate.team.folded) {
         Evidence::Similar
     } else {
         Evidence::None
@@ -92,7 +90,7 @@ fn weigh_default_group(folded_name: &str, candidate: &Candidate<'_>) -> Fit {
         fit.person = Evidence::Similar;
     }
     if spellings::is_default_group(candidate.team.exact)
-        || same(folded_name, &candidate.team.folded)
+        || known_and_equal(folded_name, &candidate.team.folded)
     {
         fit.team = Evidence::Similar;
     }
@@ -121,10 +119,9 @@ struct Reading<'a> {
 /// A `Fit` has the evidence that the author is the candidate, and the evidence that the author is
 /// the candidate's team. For each of the two, the strongest evidence of any reading counts.
 pub(super) fn weigh_canvas(author: &Author, candidates: &[Candidate<'_>]) -> Vec<Fit> {
-    // `fold` removes case, accents and punctuation. If the author's name belongs to somebody on the
-    // roster, an equal user ID is not enough for a match: `weigh_reading` then requires that the
-    // name agrees too.
-    let folded_name = fold(&author.name);
+    // If the author's name belongs to somebody on the roster, an equal user ID is not enough for a
+    // match: the name must agree too.
+    let folded_name = fold_spelling(&author.name);
     let is_name_on_roster = candidates.iter().any(|candidate| {
         let is_team_name = candidate.has_team && candidate.canvas_team == author.name;
         is_team_name || candidate.has_name_like(&folded_name)
@@ -139,7 +136,7 @@ pub(super) fn weigh_canvas(author: &Author, candidates: &[Candidate<'_>]) -> Vec
         }
         let reading = Reading {
             author: possible_author,
-            folded_name: fold(&possible_author.name),
+            folded_name: fold_spelling(&possible_author.name),
             is_only: author.alternatives.is_empty(),
             is_name_on_roster,
         };
@@ -164,9 +161,9 @@ pub(super) fn weigh_canvas(author: &Author, candidates: &[Candidate<'_>]) -> Vec
 fn weigh_reading(reading: &Reading<'_>, candidate: &Candidate<'_>) -> Fit {
     let author = reading.author;
     let roster_number = candidate.number_on(Platform::Canvas);
-    let is_same_number = same(roster_number, &author.lms_id);
+    let is_same_number = known_and_equal(roster_number, &author.lms_id);
     let is_similar_name = candidate.has_name_like(&reading.folded_name);
-    let is_team_name = same(&author.name, &candidate.canvas_team);
+    let is_team_name = known_and_equal(&author.name, &candidate.canvas_team);
     let is_number_enough = reading.is_only && !reading.is_name_on_roster;
 
     // The cases go from the strongest evidence to the weakest. An exact name, here and for the team
@@ -177,7 +174,7 @@ fn weigh_reading(reading: &Reading<'_>, candidate: &Candidate<'_>) -> Fit {
         // The number is this student's, but the name is somebody else's. That is no match, but puts
         // any other match in doubt.
         Evidence::Rival
-    } else if roster_number.is_empty() && same(&author.name, &candidate.canvas_name) {
+    } else if roster_number.is_empty() && known_and_equal(&author.name, &candidate.canvas_name) {
         Evidence::Name
     } else if is_same_number || is_similar_name {
         Evidence::Similar
@@ -189,7 +186,7 @@ fn weigh_reading(reading: &Reading<'_>, candidate: &Candidate<'_>) -> Fit {
 
     let team = if roster_number.is_empty() && is_team_name {
         Evidence::Name
-    } else if same(&reading.folded_name, &candidate.team.folded) {
+    } else if known_and_equal(&reading.folded_name, &candidate.team.folded) {
         Evidence::Similar
     } else {
         Evidence::None

@@ -2,15 +2,15 @@
 
 use std::iter;
 
-use super::{Evidence, Fit, differ, same};
+use super::{Evidence, Fit, known_and_different, known_and_equal};
 use crate::uploads::matching::candidate::Candidate;
-use crate::uploads::matching::spellings::fold;
+use crate::uploads::matching::spellings::fold_spelling;
 use crate::{Platform, Student};
 
 /// Returns how well `other`, a student from another list, fits each of `candidates`. Only the
 /// persons are compared: `other` is never matched with the name of a candidate's team.
 pub(super) fn weigh_student(other: &Student, candidates: &[Candidate<'_>]) -> Vec<Fit> {
-    let folded_name = fold(&other.name);
+    let folded_name = fold_spelling(&other.name);
     let is_name_on_roster = candidates
         .iter()
         .any(|candidate| candidate.has_name_like(&folded_name));
@@ -38,23 +38,21 @@ fn compare_persons(
     candidate: &Candidate<'_>,
     is_name_on_roster: bool,
 ) -> Evidence {
-    // `lms_number` is the candidate's number in the LMS that `other` is from. An empty value is
-    // unknown: `same` and `differ` are both false for it.
     let student = candidate.student;
     let lms_number = candidate.number_on(other.lms_platform);
 
     let shares_email = share_email_address(student, other);
     let shares_id = other.identifiers.iter().any(|id| candidate.has_id(id));
-    let shares_lms_number = same(lms_number, &other.lms_id);
+    let shares_lms_number = known_and_equal(lms_number, &other.lms_id);
     let is_similar_name = candidate.has_name_like(folded_name);
 
     // Different identifiers conflict only if both people have a student number. Otherwise one may
     // be a login and the other a number of the same person.
     let student_numbers_differ =
         !shares_id && has_student_number(student) && has_student_number(other);
-    let numbers_differ = student_numbers_differ || differ(lms_number, &other.lms_id);
-    let emails_differ = !shares_email && differ(&student.email, &other.email);
-    let names_differ = !is_similar_name && differ(&student.name, &other.name);
+    let numbers_differ = student_numbers_differ || known_and_different(lms_number, &other.lms_id);
+    let emails_differ = !shares_email && known_and_different(&student.email, &other.email);
+    let names_differ = !is_similar_name && known_and_different(&student.name, &other.name);
 
     // If the names differ, an equal LMS number may be a coincidence: it may be a Moodle group's, or
     // come from another platform. Canvas and Gradescope numbers always belong to a person.
@@ -75,7 +73,7 @@ fn compare_persons(
         Evidence::Id
     } else if shares_email || shares_number {
         Evidence::Rival
-    } else if same(&student.name, &other.name) && !numbers_differ && !emails_differ {
+    } else if known_and_equal(&student.name, &other.name) && !numbers_differ && !emails_differ {
         Evidence::Name
     } else if is_similar_name || shares_lms_number {
         Evidence::Similar

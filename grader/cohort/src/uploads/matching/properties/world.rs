@@ -144,8 +144,6 @@ pub(super) fn worlds() -> impl Strategy<Value = World> {
         teams,
     );
 
-    // `by_groups` says whether the LMS collects one upload per group. `columns` says whether the
-    // roster has names, email addresses and numbers.
     (select(PLATFORMS), people, any::<bool>(), any::<[bool; 3]>()).prop_map(
         |(platform, (ids, numbers, traits, teams), by_groups, columns)| {
             let mut people = Vec::new();
@@ -347,8 +345,7 @@ impl World {
 
             // Leave out an upload that nobody could attribute correctly. One example is an upload
             // whose name the roster has for a stranger, but for none of its authors. That upload
-            // stays only if other data in the roster, such as a number, rules out the stranger
-            // (`is_contradicted`).
+            // stays only if other data in the roster, such as a number, rules out the stranger.
             let has_the_name = |other: &Person| self.known_names(other).contains(&entry.name);
             let is_traceable = self.listed().filter(is_author).any(has_the_name);
             let passes_for_another =
@@ -381,10 +378,9 @@ impl World {
 
         let mut others = self.listed().filter(|other| other.id != person.id);
         match self.platform {
-            // A mistyped student number can be another student's. Only the roster's email addresses
-            // (`by_email`) or names (`by_name`) can reveal the mistake. If `person` is on the
-            // roster (`is_listed`), the addresses are enough, and so is a different name. Otherwise
-            // it takes the addresses, and also a different name if the roster has names.
+            // A mistyped student number can be another student's. For a person on the roster, the
+            // email addresses reveal the mistake, and so does a different name. Otherwise it takes
+            // the addresses, and also a different name if the roster has names.
             Platform::Gradescope => others.any(|other| {
                 let by_email = has_emails && (person.is_listed || !has_names);
                 let by_name = has_other_name(other) && (person.is_listed || has_emails);

@@ -18,7 +18,7 @@ use moulinette_host::signals;
 use moulinette_moodle::{Host, SyncError};
 
 /// The courses and the graders of this process.
-pub(super) struct Machine<'a> {
+pub(super) struct ClassGrader<'a> {
     /// The class, or the folder of classes.
     dir: &'a Path,
     grading: GradingArgs,
@@ -44,7 +44,7 @@ struct Loaded {
     grader: Grader,
 }
 
-impl<'a> Machine<'a> {
+impl<'a> ClassGrader<'a> {
     pub(super) fn new(
         dir: &'a Path,
         grading: GradingArgs,
@@ -146,7 +146,7 @@ impl<'a> Machine<'a> {
     }
 }
 
-impl Host for Machine<'_> {
+impl Host for ClassGrader<'_> {
     fn list_course_edits(&self, class: &Class) -> Vec<String> {
         match applied_course::read_present(self.dir, self.common) {
             Ok(course) if read_rules(&course).is_ok() => class.list_course_edits(&course),
