@@ -24,6 +24,10 @@
 //!
 //! Two parts only read graded classes: [`Term`] combines several assignments, and [`similarity`]
 //! looks for copied work.
+//!
+//! Sources and results are stored under digests, so a copy of `class.json` is a complete earlier
+//! state. Restoring a state must not undo the place of the course, the exported grades or the
+//! assistants' links, so these three are stored beside the states.
 
 use std::io;
 

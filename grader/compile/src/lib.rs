@@ -14,6 +14,9 @@
 //! the host from the student's. [`mod@reference`] and [`prebuilt`] compile the course's solutions.
 //! [`interface`] compares the submission's signatures with the starter's, and [`lints`] runs clippy
 //! and rustfmt.
+//!
+//! No code of a reference library is linked into a submission's programs. If an exercise depends on
+//! the student's earlier crates, those crates are compiled with each submission.
 
 mod artifact;
 pub mod cargo_stand_in;

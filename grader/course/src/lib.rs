@@ -18,6 +18,10 @@
 //!
 //! All crates of the grader read a `Cargo.toml` through [`manifest`], and Rust code through
 //! [`rust`]. Add a missing fact there, and never read a manifest as a raw table.
+//!
+//! The compiler's list of tests is kept in `tests.lock`, so that reading a catalog compiles
+//! nothing. If an assignment counts a part of an exercise, the catalog drops the other checks, and
+//! the stages see an ordinary, smaller exercise.
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;

@@ -14,6 +14,9 @@
 //! | Name the students, and render their work | `roster`, `views`, `summary` |
 //!
 //! The page is in `page/`, as JavaScript modules that need no build. Start at `main.js`.
+//!
+//! A key must reach the work for which it was typed, whatever the network does: see `outbox.js`,
+//! `navigation.js`, `typeahead.js` and `refresh.js`.
 
 mod access;
 mod assets;

@@ -6,6 +6,10 @@
 //! [`command_line`] the commands that they advise.
 //!
 //! This crate reads no file and no clock.
+//!
+//! Add a message at the same place in `locale/en.ftl` and `locale/fr.ftl`; `cargo test locale`
+//! compares them. A new language needs a variant of `Language`, a message file, a translation of
+//! the policy, and the READMEs that `init` and `handout` write.
 
 pub mod adjustment;
 pub mod attempts;

@@ -18,6 +18,10 @@
 //! The [`Service`] repeats rounds for all classes of a term, at the times that `schedule.rs` gives.
 //! `grades.rs` sends grades, and `totals.rs` those of a term.
 //! Below all of them, `client.rs` speaks HTTP, and `api.rs` has one function for each call.
+//!
+//! No step relies on a record that a crash could lose. An upload is known by its stamp in the
+//! class's state, and a report by the digest in its file's name. A grade is recorded before it is
+//! sent. Grading does not hold the class's lock, and a round applies no edit of the instructor's.
 
 mod address;
 mod answers;
