@@ -10,7 +10,7 @@ use moulinette_course::Course;
 use serde::Deserialize;
 
 use crate::Result;
-use crate::stage::{self, Stage};
+use crate::stage;
 
 pub mod hangs;
 
@@ -29,10 +29,12 @@ struct Mutant {
 }
 
 /// Writes one folder per student. Returns each, with whether it contains an inserted hang.
-pub fn generate(stage: &Stage, root: &Path, students: usize) -> Result<Vec<(PathBuf, bool)>> {
-    let Stage {
-        course, exercises, ..
-    } = stage;
+pub fn generate(
+    course: &Course,
+    exercises: &[String],
+    root: &Path,
+    students: usize,
+) -> Result<Vec<(PathBuf, bool)>> {
     let mut class: Vec<_> = (0..students)
         .map(|number| (root.join(format!("example-{number:04}")), false))
         .collect();

@@ -6,6 +6,7 @@ use std::process::Command;
 
 use clap::Args;
 use moulinette_cohort::random_seed;
+use moulinette_course::Course;
 use moulinette_host::scheduler::available_cpus;
 
 use crate::baseline::reset_cargo_settings;
@@ -26,10 +27,19 @@ const TIMED_OUT: i32 = 124;
 const GROUP_SIZE: usize = 8;
 
 /// The students whom one command grades.
+#[derive(Clone)]
 struct Group {
     /// The folder that holds the students' folders.
     input: PathBuf,
     students: Vec<PathBuf>,
+}
+
+/// A program with the class that it grades.
+struct Run<'a> {
+    program: &'a Program,
+    groups: &'a [Group],
+    /// The folder of rubrics that replace the program's own.
+    rubrics: Option<PathBuf>,
 }
 
 #[derive(Args)]
@@ -45,6 +55,12 @@ pub struct Cohort {
     /// Keep the students whose code hangs
     #[arg(long)]
     with_hangs: bool,
+    /// Have the measured program grade the extensions too, as version 2.0 always does
+    #[arg(long)]
+    extensions: bool,
+    /// Generate the other builds' class from this checkout, if their exercises have another API
+    #[arg(long, value_name = "DIR", requires = "against")]
+    other_checkout: Option<PathBuf>,
     /// Skip the loop of `cargo test`
     #[arg(long)]
     no_cargo: bool,
@@ -61,7 +77,11 @@ impl Cohort {
         if work.exists() {
             fs::remove_dir_all(&work)?;
         }
-        let groups = self.generate_groups(&stage, &work)?;
+        let groups = self.generate_groups(&stage.course, &work.join("measured"))?;
+        let other_groups = match &self.other_checkout {
+            Some(root) => self.generate_groups(&read_course(root)?, &work.join("other"))?,
+            None => groups.clone(),
+        };
         let students = Vec::from_iter(groups.iter().flat_map(|group| group.students.clone()));
 
         // A new seed rules out the results that an earlier run has cached.
@@ -74,7 +94,21 @@ impl Cohort {
             work.display()
         ))?;
 
-        let totals = self.grade_groups(&programs, &groups, &seed)?;
+        let rubrics = self
+            .extensions
+            .then(|| write_extended_rubrics(&stage, &work));
+        let mut runs = vec![Run {
+            program: &programs[0],
+            groups: &groups,
+            rubrics: rubrics.transpose()?,
+        }];
+        runs.extend(programs[1..].iter().map(|program| Run {
+            program,
+            groups: &other_groups,
+            rubrics: None,
+        }));
+
+        let totals = self.grade_groups(&runs, &seed)?;
         for (index, program) in programs.iter().enumerate() {
             let (used, _) = &totals[index];
             let minutes = used.wall / 60.0 * 1000.0 / count as f64;
@@ -95,8 +129,9 @@ impl Cohort {
     }
 
     /// Generates the class below `work`, and moves each student into the folder of a group.
-    fn generate_groups(&self, stage: &Stage, work: &Path) -> Result<Vec<Group>> {
-        let mut students = class::generate(stage, &work.join("generated"), self.students)?;
+    fn generate_groups(&self, course: &Course, work: &Path) -> Result<Vec<Group>> {
+        let generated = work.join("generated");
+        let mut students = class::generate(course, &self.exercises, &generated, self.students)?;
         students.retain(|(_, hangs)| self.with_hangs || !hangs);
         if students.is_empty() {
             return Err("the class is empty; give more `--students`".into());
@@ -119,27 +154,27 @@ impl Cohort {
     }
 
     /// Grades each group with every program. Returns the total usage and the results of each program.
-    fn grade_groups(
-        &self,
-        programs: &[Program],
-        groups: &[Group],
-        seed: &str,
-    ) -> Result<Vec<(Usage, Vec<Results>)>> {
+    fn grade_groups(&self, runs: &[Run<'_>], seed: &str) -> Result<Vec<(Usage, Vec<Results>)>> {
         let mut totals: Vec<(Usage, Vec<Results>)> = Vec::new();
-        totals.resize_with(programs.len(), Default::default);
+        totals.resize_with(runs.len(), Default::default);
 
-        for (number, group) in groups.iter().enumerate() {
+        for number in 0..runs[0].groups.len() {
             // Alternate the order, so that a change of the host's speed favours no program.
-            let mut order = Vec::from_iter(programs.iter().enumerate());
+            let mut order = Vec::from_iter(runs.iter().enumerate());
             if number % 2 == 1 {
                 order.reverse();
             }
 
-            for (index, program) in order {
+            for (index, run) in order {
+                let program = run.program;
+                let group = &run.groups[number];
                 let output = group.input.with_file_name(format!("class-{index}"));
                 let mut cohort = program.command(&["cohort", "--quiet", "--seed", seed]);
                 cohort.args(self.exercises.iter().flat_map(|id| ["--exercise", id]));
                 cohort.arg(&group.input).arg("--output").arg(&output);
+                if let Some(rubrics) = &run.rubrics {
+                    cohort.arg("--rubrics").arg(rubrics);
+                }
 
                 let (used, _) = clock::run(&mut cohort)?;
                 let path = program.path.display();
@@ -189,6 +224,22 @@ impl Cohort {
             comparison::ratios(ours, &total)
         ))?)
     }
+}
+
+fn read_course(checkout: &Path) -> Result<Course> {
+    let course = Course::read(checkout, moulinette::embedded().runtimes)?;
+    Ok(course.with_samples(checkout)?)
+}
+
+/// Copies the rubrics to a folder of `work`, with the extensions turned on. Returns that folder.
+fn write_extended_rubrics(stage: &Stage, work: &Path) -> Result<PathBuf> {
+    let rubrics = work.join("rubrics");
+    stage.copy("rubrics", &rubrics)?;
+
+    let mut rules = stage.manifest("rubrics/course.toml")?;
+    rules.insert("extensions".to_owned(), true.into());
+    fs::write(rubrics.join("course.toml"), rules.to_string())?;
+    Ok(rubrics)
 }
 
 fn read_results(class: &Path, students: &[PathBuf]) -> Result<Vec<Results>> {
