@@ -45,7 +45,6 @@ mod validate;
 use builds::Build;
 use code::Code;
 use copy::Report;
-use forbid::Use;
 use graded::Graded;
 use names::Names;
 use scope::{Extent, Scope};
@@ -85,8 +84,6 @@ struct Linter<'a> {
     names: Memo<Names>,
     /// Clippy's report for each value of [`copy::Attributes`].
     reports: [Memo<Report<'a>>; 3],
-    /// The uses of forbidden items in the graded builds.
-    uses: Memo<Vec<Use<'a>>>,
 }
 
 /// Runs `lints` on the submission `admitted`, which the `compilations` have built for its checks.
@@ -132,7 +129,6 @@ pub fn run(
         graded,
         names: Memo::default(),
         reports: Default::default(),
-        uses: Memo::default(),
     };
     if is_reference(context, admitted) {
         linter.validate()?;
@@ -223,10 +219,10 @@ impl<'a> Linter<'a> {
         lint_tools::settings(&self.context.env.course, self.builder.exercise, tool)
     }
 
-    /// Returns the Rust paths of the items that any lint forbids, in the absolute form that
+    /// Returns the Rust paths of the items that the `lints` forbid, in the absolute form that
     /// clippy's settings need.
-    fn forbidden_paths(&self) -> Vec<String> {
-        let written = self.lints.iter().flat_map(Lint::forbidden_paths);
+    fn forbidden_paths(&self, lints: &[Lint]) -> Vec<String> {
+        let written = lints.iter().flat_map(Lint::forbidden_paths);
         let crate_name = &self.builder.suite.crate_name;
         let paths = written.map(|path| lint_tools::absolute_path(path, crate_name));
         Vec::from_iter(BTreeSet::from_iter(paths))

@@ -8,6 +8,9 @@ const IMPLICIT_METHODS: [(&str, &[&str]); 2] = [
     ("PartialOrd", &["lt", "le", "gt", "ge"]),
 ];
 
+/// The macros whose calls clippy 1.95 never reports.
+const UNREPORTED_MACROS: [&str; 3] = ["column", "file", "line"];
+
 /// The reason why a ban would not do what the statement says.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum BanProblem {
@@ -19,6 +22,8 @@ pub(super) enum BanProblem {
     Operator,
     /// `clippy.toml` has the path in the list for another kind of item.
     WrongList,
+    /// The path names one of the [`UNREPORTED_MACROS`].
+    UnreportedMacro,
 }
 
 impl BanProblem {
@@ -59,6 +64,9 @@ impl BanProblem {
         if is_in_wrong_list {
             return Some(Self::WrongList);
         }
+        if is_unreported_macro(path) {
+            return Some(Self::UnreportedMacro);
+        }
         is_operator(path).then_some(Self::Operator)
     }
 
@@ -81,6 +89,10 @@ impl BanProblem {
                  macros into `disallowed-macros`"
                     .to_owned(),
             ),
+            Self::UnreportedMacro => (
+                format!("clippy finds no calls of `{path}`"),
+                "remove the path".to_owned(),
+            ),
             Self::Operator => (
                 format!("Rust calls `{path}` implicitly, and such calls would not be found"),
                 "remove it; clippy has lints for some operators, such as `indexing_slicing` and \
@@ -89,6 +101,10 @@ impl BanProblem {
             ),
         }
     }
+}
+
+fn is_unreported_macro(path: &str) -> bool {
+    matches!(path.split_once("::"), Some(("std" | "core", name)) if UNREPORTED_MACROS.contains(&name))
 }
 
 /// Returns whether `path` is a method of the standard library that code calls without naming it.

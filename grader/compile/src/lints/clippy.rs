@@ -10,7 +10,6 @@ use super::stop::Stop;
 use super::{Linter, suggestion};
 use crate::diagnostics::{Message, Span};
 use crate::rustc::{ClippyOptions, Purpose};
-use moulinette_course::config::lint_tools;
 use moulinette_model::lint::{Lint, LintFinding, Tool};
 
 /// The lints of clippy that judge the body of a function, although their message points to the
@@ -42,7 +41,6 @@ impl<'a> Linter<'a> {
         scope: &Scope<'a>,
     ) -> Result<Vec<LintFinding>, Stop> {
         let selected = self.selected_by(lint)?;
-        let forbidden = self.forbidden_paths();
         let attributes = if lint.may_suppress {
             Attributes::All
         } else {
@@ -55,14 +53,12 @@ impl<'a> Linter<'a> {
             let Some((name, span)) = name_and_span(message) else {
                 continue;
             };
-            let is_of_other_lint = !selected.contains(name)
-                || lint_tools::disallowed_path(&message.code, &message.text, &forbidden).is_some();
 
             // The first place is the code itself, and the others are the macro calls around it.
             let places = span.places();
             let places =
                 Vec::from_iter(places.flat_map(|it| self.locate_in_copy(it.file, &it.bytes)));
-            if !is_of_other_lint
+            if selected.contains(name)
                 && self.is_charged(name, &places, scope)
                 && !report.is_edited(&places[0])
             {

@@ -11,7 +11,6 @@ use super::builds::Place;
 use super::stop::Stop;
 use crate::diagnostics::{self, Message};
 use crate::rustc::{BuildError, CRATE, ClippyOptions, write};
-use moulinette_course::config::lint_tools::{self, DISALLOWING_LINTS};
 use moulinette_model::lint::Tool;
 use moulinette_submission::suppressions;
 
@@ -40,12 +39,11 @@ pub(super) struct Written<'a> {
 }
 
 impl<'a> Linter<'a> {
-    /// Returns clippy's messages about a copy with these `attributes`. One run serves all lints.
+    /// Returns clippy's messages about a copy with these `attributes`. One run serves all lints
+    /// with the setting `clippy`.
     pub(super) fn check_copy(&self, attributes: Attributes) -> Result<&Report<'a>, Stop> {
         self.reports[attributes as usize].get(|| {
-            let written = self.write_copy(attributes)?;
             let may_suppress = attributes == Attributes::All;
-            let names = self.names()?;
 
             let mut enabled = BTreeSet::new();
             for lint in self
@@ -55,36 +53,44 @@ impl<'a> Linter<'a> {
             {
                 enabled.extend(self.selected_by(lint)?);
             }
-            let forbidden = self.forbidden_paths();
-            if !forbidden.is_empty() {
-                enabled.extend(DISALLOWING_LINTS.map(str::to_owned));
-            }
-            if may_suppress {
-                enabled = &enabled - &names.allowed_by(self.admitted.manifest());
-            }
+            self.run_clippy_on_copy(attributes, enabled, self.settings(Tool::Clippy))
+        })
+    }
 
-            // `force-warn` overrides the suppressions that the copy could not disable. It is the
-            // last resort, since it also overrides the `#[allow]` in macros of other crates.
-            let level = if written.has_suppressions {
-                "force-warn"
-            } else {
-                "warn"
-            };
-            let flags = enabled.iter().map(|it| format!("--{level}=clippy::{it}"));
-            let options = ClippyOptions {
-                settings: lint_tools::disallow(&self.settings(Tool::Clippy), &forbidden),
-                flags: flags.collect(),
-                rust_version: Some(self.code.starter.rust_version()),
-            };
+    /// Runs the `enabled` lints of clippy on a copy with these `attributes`. `settings` is the text
+    /// of `clippy.toml`.
+    pub(super) fn run_clippy_on_copy(
+        &self,
+        attributes: Attributes,
+        mut enabled: BTreeSet<String>,
+        settings: String,
+    ) -> Result<Report<'a>, Stop> {
+        let written = self.write_copy(attributes)?;
+        if attributes == Attributes::All {
+            enabled = &enabled - &self.names()?.allowed_by(self.admitted.manifest());
+        }
 
-            let checked = self.builder.check_crates(self.admitted, &options)?;
-            if let Some(failure) = &checked.failure {
-                return Err(Stop::of_tool(failure));
-            }
-            Ok(Report {
-                messages: checked.messages,
-                disabled: written.disabled,
-            })
+        // `force-warn` overrides the suppressions that the copy could not disable. It is the
+        // last resort, since it also overrides the `#[allow]` in macros of other crates.
+        let level = if written.has_suppressions {
+            "force-warn"
+        } else {
+            "warn"
+        };
+        let flags = enabled.iter().map(|it| format!("--{level}=clippy::{it}"));
+        let options = ClippyOptions {
+            settings,
+            flags: flags.collect(),
+            rust_version: Some(self.code.starter.rust_version()),
+        };
+
+        let checked = self.builder.check_crates(self.admitted, &options)?;
+        if let Some(failure) = &checked.failure {
+            return Err(Stop::of_tool(failure));
+        }
+        Ok(Report {
+            messages: checked.messages,
+            disabled: written.disabled,
         })
     }
 

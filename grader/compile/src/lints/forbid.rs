@@ -1,7 +1,11 @@
 //! Finds the forbidden loops, and the uses of forbidden items.
+//!
+//! Each lint has its own runs of clippy. If two lints forbade one item under different paths,
+//! clippy 1.95 would report the item under only one of the paths.
 
 use std::collections::BTreeSet;
 use std::ops::Range;
+use std::slice;
 
 use super::Linter;
 use super::builds::Place;
@@ -18,7 +22,7 @@ use moulinette_model::locale::msg;
 const MAX_LABEL_BYTES: usize = 200;
 
 /// One use of a forbidden item, or one loop.
-pub(super) struct Use<'a> {
+struct Use<'a> {
     /// The absolute path of the item, or the keyword of the loop.
     name: String,
     /// The code itself, followed by the student's macro calls that produced the code.
@@ -37,11 +41,11 @@ impl<'a> Linter<'a> {
         // 1. Collect the loops and the uses of paths. The graded builds ignore every `allow`, so
         //    a lint that permits that attribute needs the copy.
         let mut uses = self.find_loops(lint)?;
-        let mut graded_uses: &[Use<'a>] = &[];
+        let forbidden = self.forbidden_paths(slice::from_ref(lint));
         if lint.may_suppress {
-            uses.extend(self.find_uses_in_copy(Attributes::All)?);
-        } else if lint.forbidden_paths().next().is_some() {
-            graded_uses = self.uses.get(|| self.find_uses())?;
+            uses.extend(self.find_uses_in_copy(&forbidden, Attributes::All)?);
+        } else if !forbidden.is_empty() {
+            uses.extend(self.find_uses(&forbidden)?);
         }
 
         let crate_name = &self.builder.suite.crate_name;
@@ -51,13 +55,13 @@ impl<'a> Linter<'a> {
             name,
             places,
             build,
-        } in uses.iter().chain(graded_uses)
+        } in &uses
         {
-            // 2. Keep the uses that this lint forbids. Clippy has reported those of all lints.
+            // 2. Find the item as the lint spells it.
             let place = &places[0];
             let mut entries = lint.forbid.iter();
-            let Some(entry) = entries
-                .find(|entry| is_same_item(&lint_tools::absolute_path(entry, crate_name), name))
+            let Some(entry) =
+                entries.find(|entry| lint_tools::absolute_path(entry, crate_name) == *name)
             else {
                 continue;
             };
@@ -114,12 +118,11 @@ impl<'a> Linter<'a> {
         Ok(loops)
     }
 
-    /// Returns the uses in the graded builds of the items that any lint forbids.
-    fn find_uses(&self) -> Result<Vec<Use<'a>>, Stop> {
-        let forbidden = self.forbidden_paths();
+    /// Returns the uses of the `forbidden` items in the graded builds.
+    fn find_uses(&self, forbidden: &[String]) -> Result<Vec<Use<'a>>, Stop> {
         let flags = DISALLOWING_LINTS.map(|name| format!("--force-warn=clippy::{name}"));
         let options = ClippyOptions {
-            settings: lint_tools::disallow(&self.settings(Tool::Clippy), &forbidden),
+            settings: lint_tools::disallow(&self.settings(Tool::Clippy), forbidden),
             flags: flags.to_vec(),
             rust_version: None,
         };
@@ -128,13 +131,13 @@ impl<'a> Linter<'a> {
         for (index, build) in self.graded.builds.iter().enumerate() {
             for message in self.graded.run_clippy(build, &options)? {
                 let locate = |file: &str, bytes: &_| build.locate(file, bytes);
-                uses.extend(to_use(&message, &forbidden, &locate, Some(index)));
+                uses.extend(to_use(&message, forbidden, &locate, Some(index)));
             }
         }
 
         // Finding the permitted uses may take two more runs of clippy, which clean code is spared.
         if !uses.is_empty() {
-            let permitted = self.find_permitted()?;
+            let permitted = self.find_permitted(forbidden)?;
             uses.retain(|it| !permitted.contains(&it.start()));
         }
         Ok(uses)
@@ -142,14 +145,14 @@ impl<'a> Linter<'a> {
 
     /// Returns the file and the offset of each use that an `#[allow]` of the starter permits. The
     /// graded builds have no such attributes, so clippy checks a copy with and without them.
-    fn find_permitted(&self) -> Result<BTreeSet<(&'a str, usize)>, Stop> {
+    fn find_permitted(&self, forbidden: &[String]) -> Result<BTreeSet<(&'a str, usize)>, Stop> {
         let named = self.names()?.expand_all(self.code.starter.named_lints());
         if !DISALLOWING_LINTS.iter().any(|name| named.contains(*name)) {
             return Ok(BTreeSet::new());
         }
 
         let starts = |attributes| -> Result<BTreeSet<_>, Stop> {
-            let uses = self.find_uses_in_copy(attributes)?;
+            let uses = self.find_uses_in_copy(forbidden, attributes)?;
             Ok(uses.iter().map(Use::start).collect())
         };
         // A use is permitted if it disappears once the starter's attributes are in force.
@@ -157,12 +160,19 @@ impl<'a> Linter<'a> {
     }
 
     /// Returns the uses of forbidden items that clippy reports if these `attributes` are in force.
-    fn find_uses_in_copy(&self, attributes: Attributes) -> Result<Vec<Use<'a>>, Stop> {
-        let forbidden = self.forbidden_paths();
+    fn find_uses_in_copy(
+        &self,
+        forbidden: &[String],
+        attributes: Attributes,
+    ) -> Result<Vec<Use<'a>>, Stop> {
+        let enabled = DISALLOWING_LINTS.map(str::to_owned).into();
+        let settings = lint_tools::disallow(&self.settings(Tool::Clippy), forbidden);
+        let report = self.run_clippy_on_copy(attributes, enabled, settings)?;
+
         let locate = |file: &str, bytes: &_| self.locate_in_copy(file, bytes);
-        let messages = self.check_copy(attributes)?.messages.iter();
+        let messages = report.messages.iter();
         Ok(messages
-            .filter_map(|message| to_use(message, &forbidden, &locate, None))
+            .filter_map(|message| to_use(message, forbidden, &locate, None))
             .collect())
     }
 }
@@ -237,14 +247,4 @@ fn start_of<'a>(place: &Place<'a>) -> Place<'a> {
         start.bytes.end = start.bytes.start + 1;
     }
     start
-}
-
-/// Returns whether two paths name the same item, where `core::`, `alloc::` and `std::` count as
-/// equal. Clippy reports an item under only one of its paths.
-fn is_same_item(first: &str, second: &str) -> bool {
-    let in_std = |path: &str| match path.split_once("::") {
-        Some(("core" | "alloc", rest)) => format!("std::{rest}"),
-        _ => path.to_owned(),
-    };
-    in_std(first) == in_std(second)
 }

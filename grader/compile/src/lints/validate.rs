@@ -219,7 +219,7 @@ impl Linter<'_> {
 
     /// Returns a problem for each Rust path that the lints forbid, but whose uses clippy would miss.
     fn validate_paths(&self) -> Result<Vec<Diagnostic>, BuildError> {
-        let unusable = self.find_unusable(self.forbidden_paths(), None)?;
+        let unusable = self.find_unusable(self.forbidden_paths(self.lints), None)?;
 
         let mut problems = Vec::new();
         for lint in self.lints {

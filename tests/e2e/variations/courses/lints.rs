@@ -353,7 +353,7 @@ fn names_of_nothing_are_errors_of_the_course() {
         { id = 'a', forbid = ['slice::sorte', 'Vec::push', 'std::mem::swop', 'std::mem', 'f64', 'str::len'] },
         { id = 'b', clippy = ['all', 'unwrap_use', 'cargo'], functions = ['smalest'] },
         { id = 'c', rustfmt = true },
-        { id = 'd', forbid = ['std::iter::Iterator', 'std::clone::Clone', 'std::ops::Mul::mul', 'u32::MAX'] },
+        { id = 'd', forbid = ['std::iter::Iterator', 'std::clone::Clone', 'std::ops::Mul::mul', 'u32::MAX', 'std::line'] },
         { id = 'e', clippy = ['disallowed_types'] },
     ]";
     let Some(course) = with_lints(lints) else {
@@ -384,6 +384,7 @@ fn names_of_nothing_are_errors_of_the_course() {
         "`std::mem::swop` names no",
         "`std::mem` names no",
         "`u32::MAX` names no",
+        "no calls of `std::line`",
         "`std::iter::Iterator` is a trait",
         "`std::clone::Clone` is a trait",
         "calls `std::ops::Mul::mul` implicitly",

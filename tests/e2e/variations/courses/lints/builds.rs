@@ -126,3 +126,23 @@ fn a_macro_counts_where_only_the_tests_call_it() {
         ["lib.rs:2 forbid", "lib.rs:3 forbid"]
     );
 }
+
+/// In one run, clippy 1.95 reports an item under only the last of its forbidden paths.
+#[test]
+fn each_lint_finds_an_item_that_another_forbids_under_another_path() {
+    let lints = "lint = [
+        { id = 'short', forbid = ['std::collections::HashSet'] },
+        { id = 'long', forbid = ['std::collections::hash_set::HashSet'] },
+        { id = 'lenient', forbid = ['std::collections::HashSet'], may_suppress = true },
+    ]";
+    let Some(course) = with_lints(lints) else {
+        return;
+    };
+    let library = format!("pub fn take(_: std::collections::HashSet<u8>) {{}}\n{SOLUTION}");
+
+    let graded = course.submit(&[("src/lib.rs", &library)]);
+
+    for id in ["lint/short", "lint/long", "lint/lenient"] {
+        assert_eq!(findings(&graded, id), ["lib.rs:1 forbid"], "{id}");
+    }
+}
