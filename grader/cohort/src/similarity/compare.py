@@ -30,6 +30,8 @@ def fingerprint(path, starter=frozenset()):
     code = " " + "\n".join(json.loads(path.read_bytes()).values()).replace("\r", " ") + "\n"
     # copydetect counts doc comments as code, so turn them into ordinary comments.
     code = re.sub(r"(//|/\*)((?<=/)[/!]+|(?<=\*)(!|\*(?!/)))", lambda m: m[1].ljust(len(m[0])), code)
+    # The lexer misreads some character literals, so give them all the same value.
+    code = re.sub(r"'(\\.[\w{}]*|[^'\\\n])'", lambda m: "'c'".ljust(len(m[0])), code)
     result = CodeFingerprint(path.name, MATCH_LENGTH, 1, language="rust", fp=io.StringIO(code))
     # Its `boilerplate` option also drops code that a document repeats.
     result.hashes -= starter
