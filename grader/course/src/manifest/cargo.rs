@@ -36,6 +36,14 @@ impl Deref for CargoManifest {
     }
 }
 
+/// Cargo accepts spaces around the package's version, which `cargo_toml` 1.0.1 rejects.
+fn parse_with_trimmed_version(text: &str) -> Option<Box<cargo_toml::Manifest>> {
+    let mut table: toml::Table = text.parse().ok()?;
+    let version = table.get_mut("package")?.get_mut("version")?;
+    *version = version.as_str()?.trim().into();
+    table.try_into().ok()
+}
+
 impl CargoManifest {
     /// Parses the text of a manifest. Nothing is inherited or discovered yet.
     ///
@@ -43,7 +51,8 @@ impl CargoManifest {
     ///
     /// Fails if the text is not valid TOML, or if a key that cargo knows has an invalid value.
     pub fn parse(text: &str) -> Result<Self, toml::de::Error> {
-        let fields = toml::from_str(text)?;
+        let fields =
+            toml::from_str(text).or_else(|error| parse_with_trimmed_version(text).ok_or(error))?;
         Ok(Self { fields })
     }
 

@@ -158,3 +158,9 @@ fn comments_survive_only_an_added_workspace() {
     manifest.section("features");
     assert!(manifest.into_text().starts_with("[package]\n"));
 }
+
+#[test]
+fn spaces_around_the_version_are_accepted() {
+    assert!(CargoManifest::parse("package = { name = 'lab', version = '0.1.0 ' }").is_ok());
+    assert!(CargoManifest::parse("package = { name = 'lab', version = '0. 1.0' }").is_err());
+}
