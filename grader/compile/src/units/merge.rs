@@ -245,11 +245,6 @@ impl Merge<'_> {
         tested: &BTreeSet<&str>,
         keep_helpers: bool,
     ) -> Vec<&'m Item> {
-        let test_code = module.items.iter().filter(|item| item.is_test);
-        if !keep_helpers {
-            return test_code.collect();
-        }
-
         let mut of_course = BTreeSet::new();
         for item in course_items
             .iter()
@@ -258,7 +253,21 @@ impl Merge<'_> {
             of_course.extend(item.parts().into_iter().map(|(label, _)| label));
         }
 
+        // An ordinary `impl` can have methods that exist only for tests.
         let mut replaced = Vec::new();
+        let ordinary_code = module.items.iter().filter(|item| !item.is_test);
+        for (label, part) in ordinary_code.flat_map(Item::parts) {
+            if part.is_test && of_course.contains(&label) {
+                replaced.push(part);
+            }
+        }
+
+        let test_code = module.items.iter().filter(|item| item.is_test);
+        if !keep_helpers {
+            replaced.extend(test_code);
+            return replaced;
+        }
+
         for (label, part) in test_code.flat_map(Item::parts) {
             let is_test_module =
                 part.keyword == "mod" && tested.contains(join(&module.path, &part.name).as_str());

@@ -69,6 +69,7 @@ pub struct TestWork {
     /// The helpers of unit tests that students write, by file.
     pub helpers: BTreeMap<String, WorkFile>,
     /// The text of each file that has such helpers or other private test code, without that code.
+    /// The course's methods are moved out of ordinary `impl` blocks.
     pub without_helpers: BTreeMap<String, String>,
     /// The [shared](super::extracted::UnitTests::shared) modules of each target, by its root file.
     pub shared: BTreeMap<String, BTreeSet<String>>,
@@ -151,11 +152,12 @@ impl TestWork {
 
         for (path, mut entries) in group_by_file(&targets) {
             let text = &comparison.reference[path];
-            entries.retain(|entry| entry.is_test_code);
-            if entries.iter().any(|entry| entry.owner != Owner::Course) {
-                self.without_helpers
-                    .insert(path.clone(), tests_only::remove_helpers(text, &entries));
+            let separated = tests_only::separate_helpers(text, &entries);
+            if separated != *text {
+                self.without_helpers.insert(path.clone(), separated);
             }
+
+            entries.retain(|entry| entry.is_test_code);
             if entries.iter().any(|entry| is_helper(entry)) {
                 self.helpers
                     .insert(path.clone(), WorkFile::new(text, &entries));
@@ -182,7 +184,10 @@ impl TestWork {
         for (path, entries) in group_by_file(&targets) {
             self.modules.insert(path.clone());
             let is_declared = declared.contains(path);
-            if !is_declared || entries.iter().any(|entry| entry.owner == Owner::Task) {
+            let is_in_starter = comparison.in_starter(path).is_some();
+            let has_work = entries.iter().any(|entry| entry.owner == Owner::Task);
+            let has_private_code = is_in_starter && entries.iter().any(|it| it.is_private());
+            if !is_declared || has_work || has_private_code {
                 let text = &comparison.reference[path];
                 let mut file = WorkFile::new(text, &entries);
                 file.tests = is_declared.then(|| tests_only::write(text, &entries));
@@ -230,9 +235,7 @@ impl WorkFile {
                 code += &format!("\n{}\n", &text[bytes]);
             }
 
-            let is_listed =
-                entry.owner == Owner::Task || (entry.is_changed && entry.is_definition());
-            if is_listed && !items.contains(&entry.label) {
+            if entry.is_private() && !items.contains(&entry.label) {
                 items.push(entry.label.clone());
             }
         }

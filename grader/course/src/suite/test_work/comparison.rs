@@ -163,7 +163,8 @@ impl Comparison<'_> {
     ) -> bool {
         let text = &self.starter[file];
         let mut in_file = given.iter().filter(|it| it.file == file);
-        if entry.is_member {
+        let is_test_method = entry.is_member && entry.is_test_code && entry.item.is_test;
+        if entry.is_member && !is_test_method {
             return false;
         }
 
@@ -173,7 +174,11 @@ impl Comparison<'_> {
             let is_quoted = [format!("`{name}`"), format!("fn {name}(")]
                 .iter()
                 .any(|it| text.contains(it));
-            let is_used = in_file.any(|it| it.mentions.items.contains(name));
+            let is_used = if is_test_method {
+                in_file.any(|it| it.is_test_code && it.mentions.words.contains(name))
+            } else {
+                in_file.any(|it| it.mentions.items.contains(name))
+            };
             let is_shadowing = given
                 .iter()
                 .any(|it| !it.is_test_code && it.names.contains(name));

@@ -66,6 +66,15 @@ impl Entry {
     pub(super) fn is_definition(&self) -> bool {
         !self.is_container() && self.import.is_none()
     }
+
+    /// Returns whether the entry is code of the solution that students must not get.
+    pub(super) fn is_private(&self) -> bool {
+        match self.owner {
+            Owner::Student => self.is_changed && self.is_definition(),
+            Owner::Course => false,
+            Owner::Task => true,
+        }
+    }
 }
 
 /// Returns the indices of the containers around the entry at `index`, the innermost first.
@@ -127,13 +136,14 @@ impl Reader<'_> {
             }
         } else {
             let is_member = item.is_inherent_impl();
-            let is_test_code = entry.is_test_code;
             let parent = if is_member { Some(index) } else { parent };
             self.entries.extend(is_member.then_some(entry));
 
             // The ordinary code of a library is the student's anyway, and cannot use test code.
             for (label, part) in item.parts() {
-                let is_divided = is_test_code || self.is_integration_test || self.is_starter;
+                let described = self.describe(part, file, module, parent);
+                let is_divided =
+                    described.is_test_code || self.is_integration_test || self.is_starter;
                 let code = if is_divided {
                     &self.texts[file][part.bytes.clone()]
                 } else {
@@ -142,9 +152,8 @@ impl Reader<'_> {
                 self.entries.push(Entry {
                     label,
                     is_member,
-                    is_test_code,
                     mentions: Mentions::read(code),
-                    ..self.describe(part, file, module, parent)
+                    ..described
                 });
             }
         }

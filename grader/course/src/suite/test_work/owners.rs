@@ -55,6 +55,14 @@ pub(super) fn assign_definitions(entries: &mut [Entry], has_work: impl Fn(&str) 
         }
     }
 
+    // Tests can use a trait of their own through its methods alone.
+    for entry in entries.iter_mut() {
+        if entry.is_test_code && entry.item.keyword == "trait" {
+            let methods = entry.item.children.iter();
+            entry.names.extend(methods.map(|it| it.name.clone()));
+        }
+    }
+
     let used_by_tests = find_used(entries, Owner::Course, &BTreeSet::new());
     for (index, entry) in entries.iter_mut().enumerate() {
         let is_unused =

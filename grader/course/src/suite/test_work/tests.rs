@@ -47,6 +47,10 @@ fn every_kind_of_added_item_is_private() {
         ("macro_rules! twice { () => { answer } }", "macro twice"),
         ("thread_local! { static N: u8 = answer; }", "static N"),
         ("mod inner { pub fn answer() {} }", "fn answer"),
+        (
+            "mod tests { fn spare() { answer } #[test] fn t() {} }",
+            "fn spare",
+        ),
         ("use answer::Map; fn double(_: Map) {}", "fn double"),
         ("// The answer.\nstruct Dot;", "struct Dot"),
         ("checked_ops! { answer }", "checked_ops!"),
@@ -80,9 +84,9 @@ fn added_tests_and_their_helpers_are_no_work() {
     for added in [
         "#[tokio::test] async fn more() {}",
         "fn helper() {} #[test] fn more() { helper() }",
-        "#[cfg(test)] mod more { fn helper() {} #[test] fn more() {} }",
+        "#[cfg(test)] mod more { fn helper() {} #[test] fn more() { helper() } }",
         "mod more { fn helper() {} #[test] fn more() { helper() } }",
-        "#[cfg(test)] mod tests { fn helper() {} }",
+        "mod tests { trait Ext { fn twice(); } impl Ext for u8 {} #[test] fn t() { 1.twice() } }",
         "use std::fmt::Write; proptest! { #[test] fn more(n in 0..9) {} }",
         "macro_rules! row { ($n:ident) => { #[test] fn $n() {} } } row!(more);",
         "mod common; #[test] fn more() { common::helper() }",
@@ -335,6 +339,10 @@ fn a_changed_helper_is_the_students_wherever_it_is() {
             "fn A::sample",
         ),
         (
+            "impl A { #[cfg(test)] fn sample() { BODY } }",
+            "fn A::sample",
+        ),
+        (
             "mod tests { impl Default for A { fn default() { BODY } } }",
             "impl Default for A",
         ),
@@ -378,4 +386,26 @@ fn new_test_code_is_private_unless_only_tests_use_it() {
         text.contains("use a::Open;") && text.contains("fn open"),
         "{text}"
     );
+}
+
+#[test]
+fn a_new_test_method_is_the_courses_unless_the_starter_asks_for_it() {
+    let test = "#[test] fn t() { a.peek() }";
+    let solved = format!(
+        "/// The answer.
+        #[cfg(unix)] impl<'a, T> A<'a, T> // The answer.
+        where T: Fn() -> u8 {{
+            fn work() {{}} #[cfg(test)] fn peek() {{}} #[cfg(test)] fn spare() {{}}
+        }} {test}"
+    );
+
+    let work = find(&[(LIBRARY, "")], &[(LIBRARY, &solved)]);
+    let asked = find(&[(LIBRARY, test)], &[(LIBRARY, &solved)]);
+
+    let text = &work.without_helpers[LIBRARY];
+    let block = "#[cfg(test)] #[cfg(unix)] impl<'a, T> A<'a, T> where T: Fn() -> u8 \
+        { #[cfg(test)] fn peek() {} }";
+    assert!(text.contains(block) && !text.contains("spare"), "{text}");
+    assert_eq!(text.lines().count(), solved.lines().count());
+    assert!(!asked.without_helpers[LIBRARY].contains("fn peek"));
 }

@@ -5,7 +5,8 @@ use std::ops::Range;
 use super::PLACEHOLDER;
 use super::entry::{Entry, Owner};
 use crate::rust::imports::Import;
-use crate::rust::source_edit::{instead, patch};
+use crate::rust::items::Item;
+use crate::rust::source_edit::{Patch, instead, patch};
 use crate::rust::tokens::{AttributeStyle, Tokens};
 
 /// The course's code of one file, as far as it is written.
@@ -123,9 +124,9 @@ fn course_code(original: &str, entry: &Entry, entries: &[&Entry]) -> String {
 }
 
 /// Returns the file `original` of a library or a program, with empty lines in place of the test code
-/// among its `entries` that is not the course's.
-pub(super) fn remove_helpers(original: &str, entries: &[&Entry]) -> String {
-    let mut cuts = Vec::new();
+/// among its `entries` that is not the course's. The remaining test code consists of whole items.
+pub(super) fn separate_helpers(original: &str, entries: &[&Entry]) -> String {
+    let mut patches = separate_methods(original, entries);
     for entry in entries
         .iter()
         .filter(|it| it.is_test_code && it.owner != Owner::Course)
@@ -142,7 +143,49 @@ pub(super) fn remove_helpers(original: &str, entries: &[&Entry]) -> String {
             .as_ref()
             .map(|_| course_code(original, entry, entries));
         let lines = instead(&original[start..end], "", &kept.unwrap_or_default());
-        cuts.push((start..end, lines));
+        patches.push((start..end, lines));
     }
-    patch(original, cuts)
+    patch(original, patches)
+}
+
+/// Returns the edits that give each of the course's methods in an ordinary `impl` a block of its
+/// own, which can be copied without the solution's methods.
+fn separate_methods(original: &str, entries: &[&Entry]) -> Vec<Patch> {
+    let mut patches = Vec::new();
+    let mut ordinary_block = None;
+    for entry in entries {
+        if !entry.is_member {
+            ordinary_block = (!entry.is_test_code).then_some(&entry.item);
+        } else if entry.is_test_code
+            && entry.owner == Owner::Course
+            && let Some(block) = ordinary_block
+        {
+            let header = read_header(original, block);
+            let bytes = entry.item.bytes.clone();
+            let method = &original[bytes.clone()];
+            patches.push((
+                bytes,
+                format!("}} #[cfg(test)] {header} {{ {method} }} {header} {{"),
+            ));
+        }
+    }
+    patches
+}
+
+/// Returns the conditions and the signature of the `impl` `block`, on one line.
+fn read_header(original: &str, block: &Item) -> String {
+    let end = block.body.as_ref().map_or(block.bytes.end, |it| it.start);
+    let code = &original[block.bytes.start..end];
+    let tokens = Tokens::read(code);
+
+    let mut lines = Vec::new();
+    for attribute in tokens.attributes(0, AttributeStyle::Outer).list {
+        if tokens.word(attribute.name) == Some("cfg") {
+            lines.extend(code[tokens.bytes_of(&attribute.tokens)].lines());
+        }
+    }
+    lines.extend(original[block.keyword_start..end].lines());
+
+    let uncommented = lines.iter().filter_map(|line| line.split("//").next());
+    Vec::from_iter(uncommented.map(str::trim)).join(" ")
 }
