@@ -22,7 +22,7 @@ pub struct Includes {
     pub files: BTreeSet<String>,
     /// The outputs of the build script, by path in `OUT_DIR`.
     pub generated: BTreeSet<String>,
-    /// The names of the variables that `env!` and `option_env!` ask for.
+    /// The names of the build scripts' variables that `env!` and `option_env!` ask for.
     pub variables: BTreeSet<String>,
     /// For a single call, the name of the program that it writes.
     output: Option<OsString>,
@@ -169,7 +169,9 @@ impl<'a> Recorder<'a> {
     /// compiler's list of them: a Makefile with a rule `PATH:` for each file, and a comment `#
     /// env-dep:NAME=VALUE` for each variable.
     fn record(&self, job: &Job, dep_info: &str) {
-        let out_dir = self.context.kit.generated.as_deref();
+        let kit = &self.context.kit;
+        let mut scripts = kit.script_outputs().into_iter();
+        let script = scripts.find(|it| job.env.contains(&("OUT_DIR".into(), it.folder.into())));
 
         // Each subfolder of `self.directory` is a copy of the Cargo package.
         let mut copy = None;
@@ -180,18 +182,24 @@ impl<'a> Recorder<'a> {
         for line in dep_info.lines() {
             if let Some(variable) = line.strip_prefix("# env-dep:") {
                 let name = variable.split('=').next().unwrap_or(variable);
-                includes.variables.insert(name.to_owned());
+                if let Some(script) = &script
+                    && script.variables.iter().any(|(set, _)| set == name)
+                {
+                    includes
+                        .variables
+                        .insert(format!("{}{name}", script.prefix));
+                }
                 continue;
             }
             let Some(escaped) = line.strip_suffix(':') else {
                 continue;
             };
 
-            // A file is either an output of the build script, in `out_dir`, or in a copy of the
-            // Cargo package. Files elsewhere, such as libraries, are ignored.
+            // A file is either an output of a build script, or in a copy of the Cargo package.
+            // Files elsewhere, such as libraries, are ignored.
             let path = escaped.replace("\\ ", " ");
-            if let Some(inside) = out_dir.and_then(|folder| relative_to(folder, &path)) {
-                includes.generated.insert(inside);
+            if let Some(name) = kit.generated_name(Path::new(&path)) {
+                includes.generated.insert(name);
             } else if let Some(inside) = relative_to(self.directory, &path)
                 && let Some((folder, in_crate)) = inside.split_once('/')
             {

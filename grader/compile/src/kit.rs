@@ -64,7 +64,7 @@ pub use cargo::version as cargo_version;
 pub use cargo_verdict::{CargoBuild, CargoVerdict};
 pub(crate) use error::file_error;
 pub use error::{KitError, ManifestError};
-pub use files::{ExerciseKit, Judged, Library, Rebuilt};
+pub use files::{ExerciseKit, Judged, Library, Rebuilt, ScriptOutput};
 pub(crate) use general::GeneralRequest;
 pub use judge_build::JudgeBuild;
 pub use original::Original;

@@ -93,7 +93,7 @@ pub struct Suite {
     /// missing from the starter, so publishing it would reveal a part of the solution.
     #[serde(skip)]
     pub withheld: BTreeSet<String>,
-    /// Whether the exercise sets `generated`, so that the reference's build script is run. The
+    /// Whether a build script of the reference (with `generated`) or of an earlier crate is run. The
     /// script can read any file of the reference, so its outputs are private unless an observation
     /// shows that students need them.
     #[serde(skip)]
@@ -184,7 +184,7 @@ impl Suite {
         suite
             .in_secret_folders
             .retain(|path| crates.is_secret_by_folder(path));
-        suite.has_build_script = exercise.generated;
+        suite.has_build_script = exercise.generated || crates.has_earlier_build_script();
         suite.files = crates.select_files(&suite.targets, &suite.undecided)?;
         suite.secret = crates.select_secrets(&suite.files, &crates.secret_roots(&suite))?;
         suite.read_cases(course, exercise)?;

@@ -275,7 +275,9 @@ pub(crate) fn read_script_outputs(whole_kit: &ExerciseKit, package: &Package) ->
         if let Some(inside) = out_dirs.iter().find_map(|it| path.strip_prefix(it).ok())
             && let Ok(bytes) = fs_err::read(path)
         {
-            outputs.push((format!("OUT_DIR/{}", inside.display()), bytes));
+            let name = kit.generated_name(path);
+            let name = name.unwrap_or_else(|| inside.display().to_string());
+            outputs.push((format!("OUT_DIR/{name}"), bytes));
         }
     }
     outputs
@@ -285,20 +287,18 @@ pub(crate) fn read_script_outputs(whole_kit: &ExerciseKit, package: &Package) ->
 /// students do not need, because neither the starter nor a public test uses them. A file that
 /// `may_publish` lists stays.
 pub(crate) fn withhold_script_outputs(kit: &mut ExerciseKit, package: &Package) {
-    let Some(out_dir) = kit.generated.clone() else {
-        return;
-    };
-
     let used = &package.suite.listing.files;
     let allowed = &package.exercise.may_publish;
-    kit.script_env
-        .retain(|(name, _)| used.variables.contains(name));
-    kit.digests.retain(|path, _| {
-        let Ok(inside) = path.strip_prefix(&out_dir) else {
+    kit.retain_variables(&used.variables);
+
+    let mut digests = std::mem::take(&mut kit.digests);
+    digests.retain(|path, _| {
+        let Some(name) = kit.generated_name(path) else {
             return true;
         };
-        let name = Path::new("OUT_DIR").join(inside);
-        let is_allowed = allowed.iter().any(|place| name.starts_with(place));
-        is_allowed || used.generated.contains(&*inside.to_string_lossy())
+        let shown = Path::new("OUT_DIR").join(&name);
+        let is_allowed = allowed.iter().any(|place| shown.starts_with(place));
+        is_allowed || used.generated.contains(&name)
     });
+    kit.digests = digests;
 }

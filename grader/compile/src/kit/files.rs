@@ -1,6 +1,6 @@
 //! The description of the compiled files of one exercise, as the kit stores it.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 use serde::{Deserialize, Serialize};
@@ -9,7 +9,7 @@ use super::JudgeBuild;
 use moulinette_host::cache;
 use moulinette_model::crates::{GeneralCrate, Series};
 use moulinette_submission::policy::Admitted;
-use moulinette_submission::sources::Sources;
+use moulinette_submission::sources::{Sources, normalize};
 use moulinette_submission::student_manifest::ActiveDependency;
 
 /// The compiled files of one exercise. Paths are absolute.
@@ -151,7 +151,57 @@ impl Library {
     }
 }
 
+/// The outputs of the build script of a reference, which may reveal the solution.
+pub struct ScriptOutput<'a> {
+    /// The start of the names by which `tests.lock` and `may_publish` refer to the files and the
+    /// variables: `ID/` for an earlier crate, and nothing for the exercise's own crate.
+    pub prefix: String,
+    /// The script's `OUT_DIR`.
+    pub folder: &'a Path,
+    /// The name and value of each variable that the script sets.
+    pub variables: &'a [(String, String)],
+}
+
 impl ExerciseKit {
+    /// Returns the outputs of the build scripts of the reference and of its earlier crates.
+    pub fn script_outputs(&self) -> Vec<ScriptOutput<'_>> {
+        let mut scripts = vec![(String::new(), &self.generated, &self.script_env)];
+        for earlier in self.rebuilt.iter().filter(|it| it.given.is_none()) {
+            let prefix = format!("{}/", earlier.name);
+            scripts.push((prefix, &earlier.generated, &earlier.script_env));
+        }
+
+        let mut outputs = Vec::new();
+        for (prefix, folder, variables) in scripts {
+            if let Some(folder) = folder {
+                outputs.push(ScriptOutput {
+                    prefix,
+                    folder,
+                    variables,
+                });
+            }
+        }
+        outputs
+    }
+
+    /// Returns the name, with its [prefix](ScriptOutput::prefix), of the file at `path`, if the
+    /// build script of a reference wrote the file.
+    pub fn generated_name(&self, path: &Path) -> Option<String> {
+        self.script_outputs().into_iter().find_map(|script| {
+            let inside = path.strip_prefix(script.folder).ok()?;
+            Some(script.prefix + &normalize(&inside.to_string_lossy())?)
+        })
+    }
+
+    /// Removes each variable of [`Self::script_outputs`] whose prefixed name is not in `kept`.
+    pub fn retain_variables(&mut self, kept: &BTreeSet<String>) {
+        self.script_env.retain(|(name, _)| kept.contains(name));
+        for earlier in self.rebuilt.iter_mut().filter(|it| it.given.is_none()) {
+            let is_kept = |name: &str| kept.contains(&format!("{}/{name}", earlier.name));
+            earlier.script_env.retain(|(name, _)| is_kept(name));
+        }
+    }
+
     /// Returns `admitted` and the student's earlier crates, each with the libraries that it gets
     /// besides general crates.
     pub fn students_crates<'a>(

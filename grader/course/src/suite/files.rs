@@ -8,6 +8,7 @@ use super::test_work::{Roots, TestWork};
 use super::{CrateFiles, SPEC, Suite, Target, TargetKind, undecided};
 use crate::diagnostic::Diagnostic;
 use crate::file_path::is_in_secret_folder;
+use crate::manifest::BUILD_SCRIPT;
 use crate::{Course, hash_file};
 use moulinette_model::exercise::{Exercise, TestKind};
 use moulinette_model::ids::ExerciseId;
@@ -56,6 +57,16 @@ impl<'a> Crates<'a> {
             reference,
             starter,
             work: TestWork::default(),
+        })
+    }
+
+    /// Returns whether the reference of an earlier crate may have a build script.
+    pub(super) fn has_earlier_build_script(&self) -> bool {
+        self.exercise.earlier.iter().any(|earlier| {
+            let folder = format!("reference/{}", earlier.id);
+            let package = self.course.manifest_in(&folder).copy_table(&["package"]);
+            let default_script = self.course.bytes(&format!("{folder}/{BUILD_SCRIPT}"));
+            default_script.is_some() || package.is_some_and(|it| it.contains_key("build"))
         })
     }
 
@@ -291,6 +302,10 @@ impl<'a> Crates<'a> {
         if suite.has_build_script {
             for (path, bytes) in &self.starter {
                 hash_file(&mut hasher, path, bytes);
+            }
+            for Exercise { id, .. } in &self.exercise.earlier {
+                let folders = [&*format!("reference/{id}"), &*format!("templates/{id}")];
+                hasher.update(self.course.digest(&folders).as_bytes());
             }
         }
 

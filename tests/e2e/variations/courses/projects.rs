@@ -11,6 +11,19 @@ use crate::support::scratch;
 /// Occurs in the solutions, and nowhere else.
 const SENTINEL: &str = "the_answer";
 
+/// A build script with two outputs that the starter uses, and two that reveal the crate's code.
+const BUILD_SCRIPT: &str = r#"fn main() {
+    let out = std::env::var("OUT_DIR").unwrap();
+    let code = std::fs::read_to_string("src/lib.rs").unwrap();
+    let word = code.split(' ').find(|it| it.starts_with("the_")).unwrap_or("");
+    std::fs::write(format!("{out}/size.rs"), "8").unwrap();
+    std::fs::write(format!("{out}/word.txt"), word).unwrap();
+    println!("cargo:rustc-env=UNIT=byte\ncargo:rustc-env=WORD={word}");
+}"#;
+
+/// Code that uses outputs of [`BUILD_SCRIPT`].
+const PAGE_SIZE: &str = r#"pub const SIZE: (u32, &str) = (include!(concat!(env!("OUT_DIR"), "/size.rs")), env!("UNIT"));"#;
+
 /// Writes a workspace in which `scan` uses `pages` through the given crate `disk`.
 fn write_labs(root: &Path, offset: &str, span: &str) {
     let manifest = |name, used| {
@@ -19,7 +32,7 @@ fn write_labs(root: &Path, offset: &str, span: &str) {
         )
     };
     let pages = format!(
-        "pub fn offset(n: u32) -> u32 {{ {offset} }}
+        "pub fn offset(n: u32) -> u32 {{ {offset} }} {PAGE_SIZE}
         #[test] fn third() {{ assert_eq!(offset(3) - offset(1), 16); }}"
     );
     let scan = format!(
@@ -39,6 +52,7 @@ fn write_labs(root: &Path, offset: &str, span: &str) {
                 "fn main() { println!(\"cargo:rustc-cfg=built\") }",
             ),
             ("disk/src/lib.rs", "#[cfg(built)] pub use pages::offset;"),
+            ("pages/build.rs", BUILD_SCRIPT),
             ("scan/Cargo.toml", &manifest("scan", "disk")),
             ("scan/src/lib.rs", &scan),
             ("scan/tests/all.rs", test),
@@ -54,7 +68,7 @@ fn a_lab_is_graded_with_the_students_own_earlier_lab() {
     write_labs(&root.join("start"), "todo!()", "todo!()");
     write_labs(
         &root.join("done"),
-        "let the_answer = 8; n * the_answer",
+        "fn the_answer() -> u32 { 8 } n * the_answer()",
         span,
     );
 
@@ -90,10 +104,10 @@ fn a_lab_is_graded_with_the_students_own_earlier_lab() {
     assert_eq!(search(&example, "copy", SENTINEL), "");
 
     let scan = format!("pub fn span(a: u32, b: u32) -> u32 {{ {span} }}");
-    let pages = "pub fn offset(n: u32) -> u32 { 8 * n }";
+    let pages = format!("pub fn offset(n: u32) -> u32 {{ SIZE.0 * n }} {PAGE_SIZE}");
     example.write(
         "copy",
-        &[("scan/src/lib.rs", &scan), ("pages/src/lib.rs", pages)],
+        &[("scan/src/lib.rs", &scan), ("pages/src/lib.rs", &pages)],
     );
     let card = student(&example, "grade copy/scan --format json").json();
     assert_eq!(card["exercises"][0]["percentage"], 100.0, "{card}");
@@ -141,6 +155,46 @@ fn students_write_the_test_helpers_that_the_solution_changes() {
     assert_eq!(search(&example, "course/exercises", SENTINEL), "");
     let written = std::fs::read_to_string(root.join("copy/lab/src/lib.rs")).unwrap();
     assert_eq!(written, starter.replace("FIELD", "a"));
+}
+
+#[test]
+fn test_code_that_only_the_solution_has_is_published_only_if_tests_use_it() {
+    let example = Example(scratch());
+    let root = example.path();
+    let starter = "pub struct Dial(pub u8);
+        impl Dial {
+            pub fn turned(n: u8) -> Self { Dial(0) }
+            #[cfg(test)] fn check(&self, n: u8) { assert_eq!(self.0, n) }
+        }
+        #[test] fn given() { Dial::turned(1).check(2) }";
+    let work = starter.replace("Dial(0)", "Dial(n + n)");
+    let idle = starter.replace("assert_eq!(self.0, n)", "");
+    let methods = "Dial(2 * n) } #[cfg(test)] fn the_answer() {}
+        #[cfg(test)] fn peek(&self) -> u8 { self.0";
+    let solved = starter.replace("Dial(0)", methods)
+        + "#[test] fn added() { assert_eq!(Dial::turned(2).peek(), 4) }";
+
+    let test = "#[test] fn outer() { assert_eq!(lab::Dial::turned(3).0, 6) }";
+    for (folder, code, helper) in [
+        ("start", starter, ""),
+        ("done", &solved, "fn the_answer() {}"),
+        ("work", &work, ""),
+        ("idle", &idle, ""),
+    ] {
+        write_crate(&root.join(folder), "lab", "lab", code);
+        let tests = format!("#[cfg(test)] mod tests {{ {helper} {test} }}");
+        example.write(folder, &[("lab/tests/all.rs", &tests)]);
+    }
+
+    assert_has(&adopt(root, "").expect(0).stdout, &["lab: 3 tests;"]);
+    assert_eq!(marks(root, "work")[0].1, 100.0);
+    assert_eq!(marks(root, "idle")[0].1, 0.0);
+
+    example.run("verify").expect(0);
+    example.run("handout handout").expect(0);
+    student(&example, "init copy").expect(0);
+    assert_eq!(search(&example, "handout", SENTINEL), "");
+    assert_eq!(search(&example, "copy", "fn peek"), "copy/lab/src/lib.rs\n");
 }
 
 #[test]

@@ -6,7 +6,6 @@
 //! ([`Paths`]) decide which of the two opened a file.
 
 use std::collections::BTreeSet;
-use std::path::PathBuf;
 use std::sync::Arc;
 
 use super::paths::Paths;
@@ -297,9 +296,15 @@ impl<'a> Observation<'a> {
     /// solution.
     async fn add_script_outputs(&self, used: &mut FileUse) -> Result<(), RunError> {
         let kit = &self.context.kit;
-        let is_generated = |path: &PathBuf| kit.generated.iter().any(|out| path.starts_with(out));
-        used.has_script_outputs =
-            kit.digests.keys().any(is_generated) || !kit.script_env.is_empty();
+        let has_files = kit
+            .digests
+            .keys()
+            .any(|it| kit.generated_name(it).is_some());
+        let has_variables = kit
+            .script_outputs()
+            .iter()
+            .any(|it| !it.variables.is_empty());
+        used.has_script_outputs = has_files || has_variables;
         if !used.has_script_outputs {
             return Ok(());
         }
@@ -321,10 +326,6 @@ impl<'a> Observation<'a> {
             &used_by_tests(&public.generated, &solution.generated) | &starter.generated;
         used.variables =
             &used_by_tests(&public.variables, &solution.variables) | &starter.variables;
-
-        // The code also asks for variables that the build script does not set, such as cargo's.
-        let is_from_script = |name: &String| kit.script_env.iter().any(|(set, _)| set == name);
-        used.variables.retain(is_from_script);
         Ok(())
     }
 }
