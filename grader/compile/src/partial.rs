@@ -35,7 +35,7 @@
 //!
 //! [`Editors`] has an `Editor` for each file of the program, which does the following:
 //!
-//! 1. `outline` splits the file into parts: items, methods, fields and cases.
+//! 1. `parts` splits the file into parts: items, methods, fields and cases.
 //! 2. `hits` finds the bytes of the file that each error is about.
 //! 3. `round` chooses an edit for the part at those bytes, and applies all edits.
 //! 4. In tests, `scopes` finds the code that would still compile without a removed name, but mean
@@ -180,10 +180,10 @@ impl Editor {
 
     /// Disables the code of this file that would still compile without one of the `removed` names,
     /// but mean something else. Returns whether there was any such code.
-    fn follow(&mut self, mut outline: Outline, removed: &[Removed], scopes: &Scopes) -> bool {
+    fn follow(&mut self, outline: &Outline, removed: &[Removed], scopes: &Scopes) -> bool {
         let removed_before = self.removed.len();
 
-        let mut round = Round::new(self, &mut outline);
+        let mut round = Round::new(self, outline);
         round.follow(removed, scopes);
         let has_changed = self.commit_if_valid(round.finish());
 
@@ -207,7 +207,7 @@ impl Editor {
         }
 
         // A file with a syntax error has no outline, and cannot be edited.
-        let Some(mut outline) = self.outline() else {
+        let Some(outline) = self.outline() else {
             return Progress::Stuck(errors.into_iter().cloned().collect());
         };
 
@@ -217,7 +217,7 @@ impl Editor {
             return Progress::Nothing;
         }
 
-        let mut round = Round::new(self, &mut outline);
+        let mut round = Round::new(self, &outline);
         let mut unresolved = Vec::new();
         for hit in &hits {
             if !round.try_plan_edit(hit) {

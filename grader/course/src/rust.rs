@@ -4,15 +4,14 @@
 //! [`items`] lists the items of one file, and [`modules`] the items of a crate. [`cfg`](mod@cfg)
 //! decides which code is a test, and which code a build leaves out. Macros are not expanded.
 //!
-//! Code that needs types or expressions parses the course's own files with `syn`, and still asks
-//! this reader whether an item is a test.
+//! Code that needs the types in a course's own item gets them from [`items::Item::parse`].
 
 pub mod cfg;
 pub mod fields;
 pub mod imports;
 pub mod item_path;
 pub mod items;
-pub mod module_tree;
+pub mod module_files;
 pub mod modules;
 pub mod source_edit;
 pub mod tokens;

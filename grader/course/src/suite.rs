@@ -429,6 +429,13 @@ impl Suite {
         Ok(suite)
     }
 
+    /// Returns the text of each Rust file among the tests' files, by path.
+    pub(crate) fn rust_texts(&self) -> BTreeMap<String, String> {
+        let code = self.files.iter().filter(|(path, _)| path.ends_with(".rs"));
+        code.map(|(path, bytes)| (path.clone(), String::from_utf8_lossy(bytes).into_owned()))
+            .collect()
+    }
+
     /// Returns a remark that names the test functions which are in the source of the starter or the
     /// reference of the exercise `id`, but which the compiler did not list and which are therefore
     /// not graded. Returns `None` if there are no such functions.
@@ -436,15 +443,10 @@ impl Suite {
         let mut unlisted = BTreeSet::new();
         // The starter is in the folder `templates`.
         for folder in ["reference", "templates"] {
-            let read_file = |path: &str| {
-                course
-                    .text(&format!("{folder}/{id}/{path}"))
-                    .map(String::from)
-            };
-
+            let texts = course.texts(&format!("{folder}/{id}"));
             for target in self.targets.iter().filter(|target| target.has_tests) {
-                for (name, function) in discovery::functions(&target.path, &read_file) {
-                    if function.looks_like_test && !self.lists_function(&name) {
+                for (name, function) in discovery::functions(&target.path, &texts) {
+                    if function.is_test && !self.lists_function(&name) {
                         unlisted.insert(format!("`{name}`"));
                     }
                 }
@@ -469,7 +471,7 @@ impl Suite {
             .programs
             .iter()
             .flat_map(|listed| &listed.tests);
-        tests.any(|test| format!("{test}::").starts_with(&prefix))
+        tests.any(|test| format!("{test}::").replace("r#", "").starts_with(&prefix))
     }
 
     /// Returns the `cfg` options of a build with the default features and debug assertions.

@@ -7,8 +7,6 @@ use std::sync::LazyLock;
 use crate::Course;
 use crate::files::embedded::Blob;
 
-pub mod module_layouts;
-
 /// Returns the built-in course, read from the repository. Unit tests do not embed it, so that an
 /// edit of the course does not recompile them.
 ///

@@ -4,7 +4,7 @@ use super::modules::parent;
 use super::sources::Sources;
 use super::student_manifest;
 use moulinette_course::Course;
-use moulinette_course::rust::module_tree::other_module_file;
+use moulinette_course::rust::module_files::other_module_file;
 use moulinette_model::exercise::Exercise;
 use moulinette_model::locale::msg;
 use moulinette_model::message::Message;

@@ -14,7 +14,7 @@ use serde::{Deserialize, Serialize};
 use super::{Files, Writer};
 use crate::test_merge::TestMerge;
 use crate::written::{self, digest};
-use moulinette_course::rust::module_tree::other_module_file;
+use moulinette_course::rust::module_files::other_module_file;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale::tr;
 

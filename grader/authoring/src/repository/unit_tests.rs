@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 
 use crate::test_merge::{INDENT, TestMerge};
 use moulinette_course::rust::item_path::join;
-use moulinette_course::rust::module_tree::other_module_file;
+use moulinette_course::rust::module_files::other_module_file;
 use moulinette_course::rust::source_edit::patch;
 use moulinette_course::suite::Suite;
 use moulinette_course::suite::extracted::TestItem;

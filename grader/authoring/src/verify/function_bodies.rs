@@ -5,15 +5,12 @@ use std::ops::Range;
 
 use syn::punctuated::Punctuated;
 use syn::spanned::Spanned;
-use syn::visit::{self, Visit};
-use syn::{
-    Block, GenericArgument, PathArguments, ReturnType, Signature, Token, Type, TypeImplTrait,
-    TypeParamBound,
-};
+use syn::{GenericArgument, PathArguments, ReturnType, Signature, Token, Type, TypeParamBound};
 
 use moulinette_course::rust::cfg::Cfg;
 use moulinette_course::rust::items::{self, Item};
-use moulinette_course::rust::tokens::compact;
+use moulinette_course::rust::source_edit::patch;
+use moulinette_course::rust::tokens::{compact, words};
 
 /// The traits for which the iterators of several bodies can be given one type.
 const ITERATORS: [&str; 3] = ["Iterator", "DoubleEndedIterator", "ExactSizeIterator"];
@@ -38,15 +35,17 @@ pub(super) enum Output {
 }
 
 impl Body {
-    /// Describes the `block` of a function that is inside `depth` inline modules. Returns `None` if
+    /// Describes the body at `bytes` of a function in `depth` inline modules. Returns `None` if
     /// no variant of the body can be selected at run time. That is so for a `const fn`, and for any
     /// `impl Trait` in the return type other than an iterator.
-    pub(super) fn new(signature: &Signature, block: &Block, depth: usize) -> Option<Self> {
+    pub(super) fn new(signature: &Signature, bytes: Range<usize>, depth: usize) -> Option<Self> {
         if signature.constness.is_some() {
             return None;
         }
 
-        let output = match (&signature.output, count_impl_traits(signature)) {
+        let written = source_text(&signature.output);
+        let impl_traits = words(&written).filter(|word| *word == "impl").count();
+        let output = match (&signature.output, impl_traits) {
             (ReturnType::Default, _) => Output::Named("()".to_owned()),
             (ReturnType::Type(_, result), 0) => Output::Named(source_text(result)),
             (ReturnType::Type(_, result), 1) if let Type::ImplTrait(opaque) = &**result => {
@@ -56,7 +55,7 @@ impl Body {
             _ => return None,
         };
         Some(Self {
-            bytes: byte_range(block),
+            bytes,
             depth,
             output,
         })
@@ -88,14 +87,8 @@ impl<'t> Bodies<'t> {
     /// Returns the file's tokens as text, without comments and with every function body replaced by
     /// `{}`.
     pub(super) fn outside(&self) -> String {
-        let mut without_bodies = String::new();
-        let mut copied_until = 0;
-        for body in &self.bodies {
-            without_bodies += &self.text[copied_until..body.bytes.start];
-            without_bodies += "{}";
-            copied_until = body.bytes.end;
-        }
-        without_bodies += &self.text[copied_until..];
+        let cuts = self.bodies.iter().map(|it| (it.bytes.clone(), "{}".into()));
+        let without_bodies = patch(self.text, cuts.collect());
 
         match compact(&without_bodies) {
             // A file that cannot be tokenized only matches an identical file.
@@ -113,18 +106,12 @@ impl<'t> Bodies<'t> {
                 && let Some(bytes) = item.body.clone()
                 && let Ok(function) =
                     syn::parse_str::<syn::ImplItemFn>(&self.text[item.bytes.clone()])
-                && let Some(body) = Body::new(&function.sig, &function.block, depth)
+                && let Some(body) = Body::new(&function.sig, bytes, depth)
             {
-                self.bodies.push(Body { bytes, ..body });
+                self.bodies.push(body);
             }
         }
     }
-}
-
-/// Returns the byte range of a block in its file, braces included.
-pub(super) fn byte_range(block: &Block) -> Range<usize> {
-    let braces = block.brace_token.span;
-    braces.open().byte_range().start..braces.close().byte_range().end
 }
 
 /// Returns the text of a syntax node as it stands in its file.
@@ -153,20 +140,4 @@ pub(super) fn associated_type<'b>(bounds: &'b Bounds, traits: &[&str]) -> Option
         }
     }
     None
-}
-
-/// Counts the `impl Trait` in the return type, at any depth.
-fn count_impl_traits(signature: &Signature) -> usize {
-    struct Counter(usize);
-
-    impl Visit<'_> for Counter {
-        fn visit_type_impl_trait(&mut self, impl_trait: &TypeImplTrait) {
-            self.0 += 1;
-            visit::visit_type_impl_trait(self, impl_trait);
-        }
-    }
-
-    let mut counter = Counter(0);
-    counter.visit_return_type(&signature.output);
-    counter.0
 }

@@ -7,14 +7,13 @@
 
 use std::collections::BTreeMap;
 
-use proc_macro2::{Delimiter, Group, TokenStream, TokenTree};
 use quote::ToTokens as _;
 use syn::Visibility;
 
 use super::SUBMISSION;
 use super::declarations::{self, Item};
+use moulinette_course::rust::item_path::join;
 use moulinette_course::suite::Suite;
-use moulinette_submission::cfg::Cfg;
 use moulinette_submission::modules;
 use moulinette_submission::sources::Sources;
 use moulinette_submission::tokens::with_lexer;
@@ -31,9 +30,6 @@ pub(super) struct Mirror {
     pub(super) modules: BTreeMap<String, Mirror>,
 }
 
-/// The parsed items of each module, by the module's path.
-type Parsed = BTreeMap<String, Vec<syn::Item>>;
-
 impl Mirror {
     /// Reads the public items of the library in `sources`, which are the starter's or the
     /// reference's, so that a submission's types can be compared with them. An item with a syntax
@@ -42,53 +38,31 @@ impl Mirror {
         let Some(library) = suite.library() else {
             return Self::default();
         };
-        let features: Vec<&str> = suite.features.iter().map(String::as_str).collect();
-        let cfg = Cfg::new("", &features, true).with_options(&suite.cargo.cfg);
-        let tree = modules::read(&sources.files, &library.path, &cfg);
-
-        with_lexer(|| {
-            let mut parsed = Parsed::new();
-            for module in tree.iter().filter(|module| !module.is_test) {
-                let text = &sources.files[&module.file];
-                let items = parsed.entry(module.path.clone()).or_default();
-                for item in module.items.iter().filter(|item| !item.is_test) {
-                    items.extend(parse_item(&text[item.bytes.clone()]));
-                }
-            }
-            Self::of_module(&parsed, "", "")
-        })
+        let tree = modules::read(&sources.files, &library.path, &suite.cfg());
+        with_lexer(|| Self::of_module(sources, &tree, ""))
     }
 
-    /// Collects the public items of the module at `path` and of its submodules, with the imports
-    /// and aliases that their signatures need. Such a description of a module is a `Mirror`.
-    /// `parsed` has the Rust items of each module of the starter or the reference.
-    ///
-    /// `public_path` is the module from which other crates import this module's items. Both paths
-    /// are empty or end with `::`.
-    fn of_module(parsed: &Parsed, path: &str, public_path: &str) -> Self {
+    /// Returns the mirror of the module at `path` in `tree`, the modules of `sources`.
+    fn of_module(sources: &Sources, tree: &[modules::Module], path: &str) -> Self {
         let mut mirror = Self::default();
-        let items = parsed.get(path.trim_end_matches("::"));
+        let Some(module) = tree.iter().find(|module| module.path == path) else {
+            return mirror;
+        };
 
-        for item in items.into_iter().flatten() {
-            if let syn::Item::Mod(module) = item {
-                let name = module.ident.to_string();
-                // The items of a private module are public only as re-exports, nearly always by its
-                // parent.
-                let inner_public_path = match module.vis {
-                    Visibility::Public(_) => format!("{public_path}{name}::"),
-                    _ => public_path.to_owned(),
-                };
-                let inner_path = format!("{path}{}::", name.trim_start_matches("r#"));
-                let inner = Self::of_module(parsed, &inner_path, &inner_public_path);
-                mirror.modules.insert(name, inner);
+        let text = &sources.files[&module.file];
+        let prefix = &module.public_prefix;
+        for item in module.items.iter().filter(|item| !item.is_test) {
+            match item.parse(text) {
+                Some(syn::Item::Mod(declaration)) => {
+                    let inner = Self::of_module(sources, tree, &join(path, &item.name));
+                    mirror.modules.insert(declaration.ident.to_string(), inner);
+                }
+                Some(parsed) => {
+                    mirror.scope.extend(scope_entry(&parsed, prefix));
+                    mirror.own_items.extend(declarations::read(&parsed, prefix));
+                }
+                None => {}
             }
-
-            // Add the line of code that brings the item's name into scope, if signatures may need
-            // the name. Then add the functions, constants and fields whose types are compared.
-            mirror.scope.extend(scope_entry(item, public_path));
-            mirror
-                .own_items
-                .extend(declarations::read(item, public_path));
         }
         mirror
     }
@@ -134,39 +108,4 @@ fn scope_entry(item: &syn::Item, public_path: &str) -> Option<String> {
 
     let is_public = matches!(visibility, Visibility::Public(_));
     is_public.then(|| format!("pub use crate::{SUBMISSION}::{public_path}{name};"))
-}
-
-/// Parses an item without the bodies of its functions, which in a starter may have syntax errors.
-fn parse_item(text: &str) -> Option<syn::Item> {
-    let tokens = text.parse().ok()?;
-    syn::parse2(empty_bodies(tokens)).ok()
-}
-
-/// Returns `tokens` without the contents of each function body and each inline module. A starter's
-/// function bodies may have syntax errors, and the items of an inline module are read separately.
-fn empty_bodies(tokens: TokenStream) -> TokenStream {
-    let mut kept = Vec::new();
-
-    // True from the keyword `fn` or `mod` until the next braces or semicolon.
-    let mut awaits_body = false;
-
-    for token in tokens {
-        match &token {
-            TokenTree::Ident(word) if word == "fn" || word == "mod" => awaits_body = true,
-            TokenTree::Punct(punct) if punct.as_char() == ';' => awaits_body = false,
-            TokenTree::Group(group) if group.delimiter() == Delimiter::Brace => {
-                let inner = if awaits_body {
-                    TokenStream::new()
-                } else {
-                    empty_bodies(group.stream())
-                };
-                kept.push(Group::new(Delimiter::Brace, inner).into());
-                awaits_body = false;
-                continue;
-            }
-            _ => {}
-        }
-        kept.push(token);
-    }
-    kept.into_iter().collect()
 }

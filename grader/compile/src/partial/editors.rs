@@ -10,7 +10,7 @@ use super::parts::Outline;
 use super::scopes::Scopes;
 use super::{Editor, Losses, Module, Progress, Role};
 use crate::diagnostics::Message;
-use moulinette_course::rust::module_tree;
+use moulinette_course::rust::modules;
 
 /// The sources of a program that may be edited.
 #[derive(Debug, Clone, Copy)]
@@ -29,14 +29,6 @@ pub struct Editable<'a> {
     pub(crate) stub_function: &'a str,
     /// Whether the files hold tests or a driver.
     pub(crate) role: Role,
-}
-
-impl Editable<'_> {
-    /// Returns the text of the file with this `path` below [`Self::folder`].
-    fn text_of(&self, path: &str) -> Option<&str> {
-        let (_, text) = self.files.iter().find(|(other, _)| other == path)?;
-        Some(text)
-    }
 }
 
 /// Edits all source files of one program of checks during partial compilation, with one `Editor`
@@ -126,9 +118,6 @@ impl<'a> Editors<'a> {
         }
 
         for (path, text) in self.sources.files {
-            if self.is_open(path) {
-                continue;
-            }
             if self.sources.entry.is_none() || self.has_error(path, text, messages) {
                 // No known `mod` item leads to this file, which may be the target of an `include!`.
                 // Its path stands in for the unknown name of its module.
@@ -146,31 +135,23 @@ impl<'a> Editors<'a> {
     /// its submodules at any depth. Skips a file that is missing, already has an editor or has a
     /// syntax error.
     fn open_with_submodules(&mut self, root_file: &str, root_module: &Module) {
-        let sources = self.sources;
-        let parse_file = |path: &str| {
-            let file: syn::File = syn::parse_str(sources.text_of(path)?).ok()?;
-            Some(file.items)
-        };
+        if self.is_open(root_file) {
+            return;
+        }
 
-        let mut pending = Vec::from_iter(module_tree::Module::root(root_file, &parse_file));
-        while let Some(module) = pending.pop() {
-            // An inline module is edited as a part of the file around it.
-            if !module.is_inline {
-                if self.is_open(&module.file) {
-                    continue;
-                }
-
+        let texts = self.sources.files.iter().cloned().collect();
+        for module in modules::read_with_disabled(&texts, root_file) {
+            // An inline module comes after the module of its file, and is edited as a part of it.
+            if !self.is_open(&module.file) {
                 let names = module.path.split_terminator("::").map(str::to_owned);
                 let full_path = root_module.iter().cloned().chain(names).collect();
-                self.open(&module.file, full_path);
+                self.open(&module.file, &texts[&module.file], full_path);
             }
-            pending.extend(module.submodules(&parse_file));
         }
     }
 
     /// Creates the editor for the file at `path`, which holds `module`.
-    fn open(&mut self, path: &str, module: Module) {
-        let text = self.sources.text_of(path).unwrap_or_default();
+    fn open(&mut self, path: &str, text: &str, module: Module) {
         let editor = Editor::new(&self.sources, path, text, module);
         let Some(outline) = editor.outline() else {
             return;
@@ -211,7 +192,7 @@ impl<'a> Editors<'a> {
         let mut has_changed = false;
         for (editor, outline) in self.editors.iter_mut().zip(outlines) {
             if let Some(outline) = outline {
-                has_changed |= editor.follow(outline, &removed, &self.scopes);
+                has_changed |= editor.follow(&outline, &removed, &self.scopes);
             }
         }
         has_changed

@@ -7,6 +7,7 @@
 use std::ops::Range;
 
 use proc_macro2::{TokenStream, TokenTree};
+use syn::ext::IdentExt;
 
 use super::token_text::words;
 
@@ -19,7 +20,7 @@ pub(super) struct Identifiers(Vec<Identifier>);
 pub(super) struct Identifier {
     /// The identifier's byte range.
     pub(super) bytes: Range<usize>,
-    /// The identifier's text.
+    /// The identifier's text, without `r#`.
     pub(super) text: String,
     /// Whether the identifier starts a path, and so is looked up in the file's scope. This is
     /// `false` for `name` in `.name`, `x::name` and `'name`.
@@ -105,7 +106,7 @@ fn collect(stream: TokenStream, context: Context, identifiers: &mut Vec<Identifi
             }
             TokenTree::Ident(ident) => identifiers.push(Identifier {
                 bytes: ident.span().byte_range(),
-                text: ident.to_string(),
+                text: ident.unraw().to_string(),
                 // After these words, an identifier continues a path, or names a field, a method, a
                 // lifetime, a macro variable or a new function.
                 starts_path: !matches!(previous, "::" | "." | "'" | "$" | "fn"),

@@ -23,12 +23,13 @@ use syn::{Attribute, Ident, Item, ItemMacro};
 use super::Module;
 use super::identifiers::{Identifiers, Usage, is_capitalized};
 use super::token_text::{first_segment, last_segment, one_line};
-use moulinette_course::rust::source_edit::{bytes, patch};
+use moulinette_course::rust::source_edit::{bytes, line_at, patch};
 
 mod pieces;
 mod rule_matching;
 mod transcription;
 
+use moulinette_course::rust::items;
 use rule_matching::select_rule;
 use transcription::transcribe;
 
@@ -51,15 +52,16 @@ pub(super) struct Definition {
 }
 
 impl Definition {
-    /// Reads `item`, which defines the macro `name` in `module`.
-    pub(super) fn of(name: &Ident, item: &ItemMacro, module: &Module) -> Self {
-        Self {
-            name: name.to_string(),
+    /// Reads `item`, a `macro_rules!` of `module` in the file `text`.
+    pub(super) fn of(item: &items::Item, text: &str, module: &Module) -> Option<Self> {
+        let parsed: ItemMacro = item.parse(text)?;
+        Some(Self {
+            name: parsed.ident?.to_string(),
             module: module.clone(),
-            line: name.span().start().line,
-            is_conditional: item.attrs.iter().any(is_cfg),
-            rules: one_line(item.mac.tokens.clone()),
-        }
+            line: line_at(text, item.name_bytes.start),
+            is_conditional: parsed.attrs.iter().any(is_cfg),
+            rules: one_line(parsed.mac.tokens),
+        })
     }
 
     /// Returns whether a call of `path` may mean this macro, rather than a macro of another crate.
@@ -239,10 +241,11 @@ fn possible_variables(tokens: TokenStream, usages: &[Usage]) -> BTreeSet<String>
     let mut names = BTreeSet::new();
     for identifier in Identifiers::of(tokens).all() {
         let name = &identifier.text;
+        let is_raw = identifier.bytes.len() > name.len();
         if usages.contains(&identifier.usage)
             && identifier.starts_path
             && !is_capitalized(name)
-            && !is_keyword(name)
+            && (is_raw || !is_keyword(name))
         {
             names.insert(name.clone());
         }

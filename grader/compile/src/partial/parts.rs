@@ -19,18 +19,18 @@ use std::ops::Range;
 use proc_macro2::TokenStream;
 
 use super::identifiers::Identifiers;
-use super::imports::Import;
+use super::imports::UseItem;
 use super::macros::Definition;
 use super::{Module, Role};
 
-mod blocks;
 mod cases;
 mod driver_parts;
-mod reader;
+mod items;
 mod stubs;
 
 pub(super) use cases::{Case, DISABLED_CASE};
 use driver_parts::Initializer;
+use moulinette_course::rust::{self, cfg::Cfg};
 pub(super) use stubs::Stub;
 
 /// The items, methods, fields and imports of one source file of the checks, which partial
@@ -41,7 +41,7 @@ pub(super) struct Outline {
     /// children.
     pub(super) parts: Vec<Part>,
     /// The `use` items.
-    pub(super) imports: Vec<Import>,
+    pub(super) imports: Vec<UseItem>,
     /// Every identifier in the file, including the identifiers in macro arguments.
     pub(super) identifiers: Identifiers,
     /// The field initializers in a hand-written `impl Default for Driver`.
@@ -137,7 +137,7 @@ impl Outline {
     /// disabled separately. `role` says whether the file holds tests or a driver.
     pub(super) fn of(text: &str, module: &Module, role: Role) -> syn::Result<Self> {
         let tokens: TokenStream = text.parse()?;
-        let file: syn::File = syn::parse_str(text)?;
+        syn::parse2::<syn::File>(tokens.clone())?;
 
         let mut outline = Self {
             parts: Vec::new(),
@@ -147,9 +147,9 @@ impl Outline {
             macros: Vec::new(),
             file_modules: Vec::new(),
         };
-        reader::read(&mut outline, &file.items, text, module, role);
+        outline.add_items(&rust::items::read(text, Cfg::host()), text, module, role);
         if role == Role::Driver {
-            outline.require_macro_arguments(&file.items);
+            outline.require_macro_arguments();
         }
         Ok(outline)
     }
@@ -165,7 +165,7 @@ impl Outline {
     pub(crate) fn import_at(&self, bytes: &Range<usize>) -> Option<usize> {
         self.imports
             .iter()
-            .position(|import| import.contains(bytes))
+            .position(|import| import.whole.contains(&bytes.start))
     }
 
     /// Returns the indices of the parts directly inside the part `parent`, such as the methods of

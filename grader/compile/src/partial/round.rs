@@ -5,7 +5,7 @@
 //!
 //! - `resolve` maps an error to an import or a part, and `cause` finds the reason to report.
 //! - `disable` chooses the smallest edit that takes a part out.
-//! - `cascade` and `follow` disable the users of removed names, in drivers and in tests.
+//! - `follow` disables the users of removed names.
 //! - `finish` turns the edits into text.
 //!
 //! Parts are identified by their index in [`Outline::parts`].
@@ -17,7 +17,6 @@ use super::parts::Outline;
 use super::scopes::Removed;
 use super::{Editor, Loss};
 
-mod cascade;
 mod cause;
 mod disable;
 mod finish;
@@ -33,15 +32,14 @@ pub(super) struct Round<'a> {
     editor: &'a Editor,
     /// The text at the start of this round.
     text: &'a str,
-    /// The outline of `text`. Unresolved imports are marked in this outline.
-    outline: &'a mut Outline,
+    /// The outline of `text`.
+    outline: &'a Outline,
     /// The edits to make, by the index of the item, method or field in the outline.
     edits: BTreeMap<usize, Edit>,
     /// The macro calls to expand or split, by their index in the outline.
     divisions: BTreeMap<usize, Division>,
-    /// The byte ranges of initializers such as `parent: None`, which are removed because the
-    /// submission lacks the field.
-    omitted_initializers: Vec<Range<usize>>,
+    /// The byte ranges of the failed imports, and of the initializers of missing fields.
+    erased: Vec<Range<usize>>,
     /// For each name that this round removes, the compiler error that led to its removal. The names
     /// of methods and fields are included.
     causes: BTreeMap<String, Loss>,
@@ -107,14 +105,14 @@ impl Fault {
 
 impl<'a> Round<'a> {
     /// Starts a round without edits. `outline` must be the outline of the editor's current text.
-    pub(super) fn new(editor: &'a Editor, outline: &'a mut Outline) -> Self {
+    pub(super) fn new(editor: &'a Editor, outline: &'a Outline) -> Self {
         Self {
             editor,
             text: &editor.text,
             outline,
             edits: BTreeMap::new(),
             divisions: BTreeMap::new(),
-            omitted_initializers: Vec::new(),
+            erased: Vec::new(),
             causes: BTreeMap::new(),
             pending: Vec::new(),
             removed: Vec::new(),

@@ -99,9 +99,9 @@ impl Scopes {
     fn add_imports(&mut self, outline: &Outline) {
         for import in &outline.imports {
             let scope = self.modules.entry(import.module.clone()).or_default();
-            for leaf in import.leaves() {
+            for leaf in &import.imports {
                 if let Some(path) = leaf.path.strip_suffix("::*") {
-                    scope.globs.push(path.to_owned());
+                    scope.globs.push(path.trim_start_matches("::").to_owned());
                 }
                 scope.names.insert(leaf.name.clone());
                 self.import_roots.insert(leaf.root().to_owned());
@@ -264,7 +264,7 @@ fn join(mut module: Module, path: &str) -> Option<Module> {
             "super" => {
                 module.pop()?;
             }
-            _ => module.push(segment.to_owned()),
+            _ => module.push(segment.trim_start_matches("r#").to_owned()),
         }
     }
     Some(module)

@@ -173,14 +173,7 @@ impl Reader<'_> {
         let mut texts = self
             .course
             .texts(&format!("reference/{}", self.exercise.id));
-        for (path, bytes) in self
-            .suite
-            .files
-            .iter()
-            .filter(|(it, _)| it.ends_with(".rs"))
-        {
-            texts.insert(path.clone(), String::from_utf8_lossy(bytes).into_owned());
-        }
+        texts.extend(self.suite.rust_texts());
         Code::read(texts, root, &self.suite.cfg())
     }
 

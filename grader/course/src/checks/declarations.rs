@@ -2,12 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use syn::{Item, Visibility};
+use syn::Item;
 use toml::Table;
 
 use crate::Tree;
 use crate::manifest::Manifest;
-use crate::rust::module_tree::Module;
+use crate::rust::modules;
 use moulinette_model::ids::ExerciseId;
 
 /// The types that are declared in `checks.rs` itself, in the starter and in the reference.
@@ -32,9 +32,7 @@ impl Declarations {
     pub(super) fn read(files: &Tree, id: &ExerciseId, items: &[Item]) -> Self {
         let mut own = ByName::new();
         for item in items {
-            if let Some((name, _)) = declared_type(item) {
-                add(&mut own, name, "", item.clone());
-            }
+            add(&mut own, "", item.clone());
         }
 
         let settings = read_table(files, &format!("exercises/{id}/exercise.toml"));
@@ -44,8 +42,8 @@ impl Declarations {
 
         Self {
             own,
-            starter: read_crate(files, &format!("templates/{id}/{entry}"), &library),
-            reference: read_crate(files, &format!("reference/{id}/{entry}"), &library),
+            starter: read_crate(files, &format!("templates/{id}/"), entry, &library),
+            reference: read_crate(files, &format!("reference/{id}/"), entry, &library),
         }
     }
 
@@ -82,68 +80,42 @@ fn library_name(files: &Tree, id: &ExerciseId) -> String {
         .unwrap_or_else(|| id.as_str().replace('-', "_"))
 }
 
-/// Returns the public types of the crate whose root file is `root`. Their paths start with
-/// `library`.
-fn read_crate(files: &Tree, root: &str, library: &str) -> ByName {
-    let mut reader = Reader {
-        files,
-        found: ByName::new(),
-    };
-    if let Some(module) = Module::root(root, &|path| reader.parse(path)) {
-        reader.read_module(&module, &format!("{library}::"));
-    }
-    reader.found
-}
-
-/// Collects the public declarations of one crate.
-struct Reader<'a> {
-    files: &'a Tree,
-    found: ByName,
-}
-
-impl Reader<'_> {
-    /// Collects the public types of `module` and of its submodules. Other crates reach the items of
-    /// `module` by paths that start with `prefix`.
-    fn read_module(&mut self, module: &Module, prefix: &str) {
-        for item in &module.items {
-            if let Item::Mod(declaration) = item {
-                // The types of a private module are reachable only if its parent exports them.
-                let inner_prefix = match declaration.vis {
-                    Visibility::Public(_) => format!("{prefix}{}::", declaration.ident),
-                    _ => prefix.to_owned(),
-                };
-                for submodule in module.open(declaration, &|path| self.parse(path)) {
-                    self.read_module(&submodule, &inner_prefix);
-                }
-            } else if let Some((name, Visibility::Public(_))) = declared_type(item) {
-                add(&mut self.found, name, prefix, item.clone());
-            }
+/// Returns the public types of the crate in `folder`, whose root file is `entry`. Their paths start
+/// with `library`.
+fn read_crate(files: &Tree, folder: &str, entry: &str, library: &str) -> ByName {
+    let mut texts = BTreeMap::new();
+    for (path, bytes) in files {
+        if let Some(path) = path.strip_prefix(folder) {
+            texts.insert(path.to_owned(), String::from_utf8_lossy(bytes).into_owned());
         }
     }
 
-    /// Returns the items of a file, unless it is missing or invalid.
-    fn parse(&self, path: &str) -> Option<Vec<Item>> {
-        let text = String::from_utf8_lossy(self.files.get(path)?);
-        Some(super::discovery::parse(path, &text).ok()?.items)
+    let mut found = ByName::new();
+    for module in modules::read_with_disabled(&texts, entry) {
+        let prefix = format!("{library}::{}", module.public_prefix);
+        for item in module.items.iter().filter(|item| item.visibility == "pub") {
+            if let Some(parsed) = item.parse(&texts[&module.file]) {
+                add(&mut found, &prefix, parsed);
+            }
+        }
     }
+    found
 }
 
-fn add(found: &mut ByName, name: String, prefix: &str, item: Item) {
+/// Adds `item` to `found`, if the item is an enum, a struct or a type alias.
+fn add(found: &mut ByName, prefix: &str, item: Item) {
+    let name = match &item {
+        Item::Enum(item) => item.ident.to_string(),
+        Item::Struct(item) => item.ident.to_string(),
+        Item::Type(item) => item.ident.to_string(),
+        _ => return,
+    };
+
     let path = format!("{prefix}{name}");
     found
         .entry(name)
         .or_default()
         .push(Declaration { path, item });
-}
-
-/// Returns the name and the visibility of `item`, if it is an enum, a struct or a type alias.
-fn declared_type(item: &Item) -> Option<(String, &Visibility)> {
-    match item {
-        Item::Enum(item) => Some((item.ident.to_string(), &item.vis)),
-        Item::Struct(item) => Some((item.ident.to_string(), &item.vis)),
-        Item::Type(item) => Some((item.ident.to_string(), &item.vis)),
-        _ => None,
-    }
 }
 
 /// Parses a TOML file of the course. A missing or invalid file counts as empty.

@@ -10,7 +10,6 @@ use proc_macro2::{Delimiter, Group, TokenStream, TokenTree};
 mod functions;
 mod header;
 mod hidden;
-mod invocation;
 mod shims;
 
 pub use functions::{Documented, functions};
@@ -63,7 +62,7 @@ impl Problem {
 }
 
 /// Parses a file. Function bodies are skipped for speed, as discovery does not need them.
-pub(crate) fn parse(file: &str, text: &str) -> Result<syn::File, Problem> {
+fn parse(file: &str, text: &str) -> Result<syn::File, Problem> {
     let tokens = text
         .parse::<TokenStream>()
         .map_err(|error| Problem::invalid_rust(file, error.span(), &error))?;

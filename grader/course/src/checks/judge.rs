@@ -11,6 +11,7 @@ use super::placement::{MODULE, Placement};
 use super::settings::Pair;
 use super::shape::Shape;
 use crate::rust::source_edit::bytes;
+use crate::rust::source_edit::line_at;
 use moulinette_model::comparison::Tolerance;
 
 /// The start of the file. It has no line break, so that the helpers keep their line numbers.
@@ -371,11 +372,6 @@ fn declare_apply_to(count: usize) -> String {
     format!(
         "fn apply_to<{list}, R>(values: {tuple_type}, accept: impl FnOnce({list}) -> R) -> R {{ accept({elements}) }}\n"
     )
-}
-
-/// Returns the number of the line of `source` that has the byte `offset`.
-fn line_at(source: &str, offset: usize) -> usize {
-    1 + source[..offset].matches('\n').count()
 }
 
 /// Returns the name that the protocol gives to the argument at `index`.

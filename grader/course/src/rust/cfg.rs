@@ -6,7 +6,6 @@ use std::ops::Range;
 use std::sync::LazyLock;
 
 use proc_macro2::Delimiter;
-use quote::ToTokens;
 
 use super::tokens::{AttributeStyle, Attributes, Kind, Tokens, with_lexer};
 
@@ -353,20 +352,6 @@ pub fn has_test_attribute(code: &str) -> bool {
         let tokens = Tokens::read(code);
         let mut attributes = (0..tokens.len()).filter_map(|at| tokens.attribute(at));
         attributes.any(|(name, _)| is_test_attribute(&tokens, name))
-    })
-}
-
-/// Returns whether a parsed function with these `attributes` is a test.
-pub fn is_test_function(attributes: &[syn::Attribute]) -> bool {
-    let mut paths = attributes.iter().map(|it| it.path().to_token_stream());
-    paths.any(|path| is_test_attribute(&Tokens::flatten(path), 0))
-}
-
-/// Returns whether a parsed item with these `attributes` is a test, or exists only for tests.
-pub fn is_for_tests(attributes: &[syn::Attribute]) -> bool {
-    attributes.iter().any(|attribute| {
-        let tokens = Tokens::flatten(attribute.to_token_stream());
-        Cfg::host().limits_to_tests(&tokens, &tokens.attributes(0, tokens.attribute_style(0)))
     })
 }
 

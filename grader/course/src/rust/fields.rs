@@ -9,19 +9,23 @@ use super::tokens::{AttributeStyle, Tokens};
 pub struct Field {
     /// The name, which is `0`, `1` and so on in a tuple.
     pub name: String,
+    /// The range of the field, including its attributes.
+    pub bytes: Range<usize>,
+    /// The offset of a field's type, which ends with the field.
+    pub type_start: usize,
     /// The offset of the name, or of the type in a tuple.
     pub start: usize,
     /// The range of the visibility, which is empty if none is written.
     pub visibility: Range<usize>,
     /// Whether the visibility is `pub` without a restriction.
     pub is_public: bool,
-    /// The named fields of a variant.
+    /// The fields of a variant.
     pub fields: Vec<Field>,
 }
 
 /// Reads the fields in the brackets that open at the token `open`, or the variants if `is_enum`.
 pub(super) fn read(tokens: &Tokens, open: usize, is_enum: bool) -> Vec<Field> {
-    let mut fields = Vec::new();
+    let mut fields: Vec<Field> = Vec::new();
     // A comma between angle brackets ends no field. In an enum, `<` can only be an operator.
     let mut open_angles = 0_usize;
     for at in tokens.siblings(open + 1) {
@@ -30,10 +34,12 @@ pub(super) fn read(tokens: &Tokens, open: usize, is_enum: bool) -> Vec<Field> {
             let name_at = tokens.after_visibility(first);
             let name = tokens.word(name_at).filter(|_| tokens.is_brace(open));
             let start = tokens.bytes(name_at).start;
-            let has_fields = is_enum && tokens.is_brace(name_at + 1);
+            let has_fields = is_enum && tokens.group(name_at + 1).is_some();
 
             fields.push(Field {
                 name: name.map_or_else(|| fields.len().to_string(), str::to_owned),
+                bytes: tokens.bytes(at),
+                type_start: name.map_or(start, |_| tokens.bytes(name_at + 2).start),
                 start,
                 visibility: if name_at > first {
                     tokens.bytes_of(&(first..name_at))
@@ -47,6 +53,10 @@ pub(super) fn read(tokens: &Tokens, open: usize, is_enum: bool) -> Vec<Field> {
                     Vec::new()
                 },
             });
+        }
+
+        if let Some(field) = fields.last_mut().filter(|_| !tokens.punct(at, ',')) {
+            field.bytes.end = tokens.bytes(tokens.after(at) - 1).end;
         }
 
         if tokens.punct(at, '<') && !is_enum {

@@ -37,6 +37,12 @@ impl Import {
         }
     }
 
+    /// Returns the first segment of the path, such as `std`.
+    pub fn root(&self) -> &str {
+        let mut segments = self.path.trim_start_matches("::").split("::");
+        segments.next().unwrap_or_default()
+    }
+
     /// Returns the path without its last segment.
     pub fn parent(&self) -> &str {
         self.path.rsplit_once("::").map_or("", |(parent, _)| parent)

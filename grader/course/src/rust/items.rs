@@ -5,6 +5,7 @@ use std::ops::Range;
 use super::cfg::{Cfg, is_test_attribute};
 use super::fields::{self, Field};
 use super::imports::{self, Import};
+use super::source_edit::patch;
 use super::tokens::{AttributeStyle, Tokens, with_lexer};
 
 mod syntax;
@@ -153,6 +154,21 @@ impl Item {
             }
         }
         item
+    }
+
+    /// Parses the item without the bodies of its functions and modules, which may have errors.
+    /// `text` is the item's file. Positions in the result count from the start of the item.
+    ///
+    /// The parser is recursive, so it must not get a student's code.
+    pub fn parse<T: syn::parse::Parse>(&self, text: &str) -> Option<T> {
+        let start = self.bytes.start;
+        let mut patches = Vec::new();
+        for item in self.children.iter().chain([self]) {
+            if let ("fn" | "mod", Some(body)) = (item.keyword.as_str(), &item.body) {
+                patches.push((body.start - start..body.end - start, "{}".to_owned()));
+            }
+        }
+        syn::parse_str(&patch(&text[self.bytes.clone()], patches)).ok()
     }
 
     /// Returns whether other code can refer to the item by its name.

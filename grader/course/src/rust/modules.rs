@@ -9,9 +9,11 @@ use std::rc::Rc;
 use super::cfg::Cfg;
 use super::item_path::join;
 use super::items::{ItemSyntax, TEST_NAMES};
-use super::module_tree::{ModuleFile, ModuleFolders};
+use super::module_files::{ModuleFile, ModuleFolders};
 use super::tokens::{AttributeStyle, Attributes, Tokens, with_lexer};
 
+#[cfg(test)]
+mod layouts;
 #[cfg(test)]
 mod tests;
 
@@ -25,6 +27,9 @@ const MAX_PATH_BYTES: usize = 1000;
 pub struct Module {
     /// The path from the crate root, such as `list::iter`. Empty for the root.
     pub path: String,
+    /// The start of the path by which other crates reach the items, such as `list::`. A private
+    /// module has its parent's prefix, since nearly always the parent re-exports its items.
+    pub public_prefix: String,
     /// The file that holds the module's items.
     pub file: String,
     /// The byte range of the module after its inner attributes, up to its closing brace or the end
@@ -39,6 +44,7 @@ pub struct Module {
 /// A module whose items are not read yet.
 struct Pending {
     path: String,
+    public_prefix: String,
     file: String,
     tokens: Rc<Tokens>,
     /// The token index of the opening brace, for an inline module.
@@ -89,6 +95,15 @@ pub fn read_by_attributes(files: &BTreeMap<String, String>, entry: &str, cfg: &C
     with_lexer(|| Reader::new(files, cfg, BTreeSet::new()).read_tree(entry))
 }
 
+/// Like [`read_by_attributes`] for this host, but keeps the items and modules that `cfg` turns off.
+pub fn read_with_disabled(files: &BTreeMap<String, String>, entry: &str) -> Vec<Module> {
+    with_lexer(|| {
+        let mut reader = Reader::new(files, Cfg::host(), BTreeSet::new());
+        reader.keeps_disabled = true;
+        reader.read_tree(entry)
+    })
+}
+
 /// Turns each test module with a path in `shared` into an ordinary module whose items are all test
 /// code. The items of such a module can then be replaced one by one.
 pub fn open_shared(modules: &mut [Module], shared: &BTreeSet<String>) {
@@ -126,6 +141,7 @@ struct Reader<'a> {
     cfg: &'a Cfg,
     /// The options of `cfg`, with `test` added.
     test_cfg: Cfg,
+    keeps_disabled: bool,
     /// The names, such as `tests`, by which a private module counts as test code.
     test_names: BTreeSet<&'static str>,
     /// The `test_names` that library code uses in a path, as in `test::helper()`.
@@ -146,6 +162,7 @@ impl<'a> Reader<'a> {
             files,
             cfg,
             test_cfg: cfg.with_test(),
+            keeps_disabled: false,
             test_names,
             used_names: BTreeSet::new(),
             seen: BTreeSet::new(),
@@ -183,6 +200,7 @@ impl<'a> Reader<'a> {
             tokens: Rc::new(Tokens::read(text)),
             opening_brace: None,
             folders: file.folders,
+            public_prefix: String::new(),
             is_test: false,
         })
     }
@@ -199,7 +217,7 @@ impl<'a> Reader<'a> {
             let syntax = ItemSyntax::read(tokens, at);
             at = syntax.end;
 
-            if self.test_cfg.disables(tokens, &syntax.attributes) {
+            if !self.keeps_disabled && self.test_cfg.disables(tokens, &syntax.attributes) {
                 continue;
             }
 
@@ -220,6 +238,7 @@ impl<'a> Reader<'a> {
 
         Module {
             path: module.path.clone(),
+            public_prefix: module.public_prefix.clone(),
             file: module.file.clone(),
             body: self.body(module, first_item),
             is_test: module.is_test,
@@ -275,7 +294,12 @@ impl<'a> Reader<'a> {
 
         // A module can also limit itself to tests with an inner `#![cfg(test)]`.
         let inner_attributes = submodule.inner_attributes();
-        let disables_itself = self.cfg.disables(&submodule.tokens, &inner_attributes);
+        let disables_itself = if self.keeps_disabled {
+            self.cfg
+                .limits_to_tests(&submodule.tokens, &inner_attributes)
+        } else {
+            self.cfg.disables(&submodule.tokens, &inner_attributes)
+        };
         // A private module named `test` or `tests` is test code. A module with a qualifier such as
         // `pub` may have that name for another reason.
         let is_private_test_module =
@@ -285,6 +309,12 @@ impl<'a> Reader<'a> {
         let has_own_file = submodule.opening_brace.is_none();
         if has_own_file {
             item.file = Some(submodule.file.clone());
+        }
+
+        submodule.public_prefix.clone_from(&parent.public_prefix);
+        if item.visibility == "pub" {
+            let name = &self.files[&parent.file][item.name_bytes.clone()];
+            submodule.public_prefix += &format!("{name}::");
         }
 
         submodule.is_test = parent.is_test || item.is_test;
@@ -310,6 +340,7 @@ impl<'a> Reader<'a> {
             folders: parent
                 .folders
                 .of_inline_module(name, path_attribute.as_deref()),
+            public_prefix: String::new(),
             is_test: false,
         }
     }

@@ -12,6 +12,11 @@ pub fn bytes(piece: &impl Spanned) -> Range<usize> {
     piece.span().byte_range()
 }
 
+/// Returns the 1-based line of the byte at `offset` in `text`.
+pub fn line_at(text: &str, offset: usize) -> usize {
+    text[..offset].matches('\n').count() + 1
+}
+
 /// Replaces every character except newlines with a space.
 pub fn blank(text: &str) -> String {
     text.chars()

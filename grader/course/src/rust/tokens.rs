@@ -149,7 +149,7 @@ impl Tokens {
 
     /// Converts a tree of tokens into a flat list in source order, with a token for each opening
     /// and closing bracket. Untrusted code may be nested very deeply, so this uses no recursion.
-    pub(super) fn flatten(stream: TokenStream) -> Self {
+    fn flatten(stream: TokenStream) -> Self {
         let mut tokens = Self::default();
         // This stack replaces recursion. Each open group keeps the `rest` of the tokens after it,
         // where the loop resumes once the group ends.

@@ -125,7 +125,7 @@ fn find_function<'a>(
 ) -> Option<&'a Documented> {
     let mut path = test;
     loop {
-        if let Some(function) = functions.get(path) {
+        if let Some(function) = functions.get(&path.replace("r#", "")) {
             return Some(function);
         }
         (path, _) = path.rsplit_once("::")?;
@@ -218,11 +218,7 @@ fn read_functions(
         return BTreeMap::new();
     };
 
-    let read_file = |path: &str| match suite.files.get(path) {
-        Some(bytes) => String::from_utf8(bytes.clone()).ok(),
-        None => course
-            .text(&format!("reference/{}/{path}", exercise.id))
-            .map(String::from),
-    };
-    discovery::functions(&target.path, &read_file)
+    let mut texts = course.texts(&format!("reference/{}", exercise.id));
+    texts.extend(suite.rust_texts());
+    discovery::functions(&target.path, &texts)
 }

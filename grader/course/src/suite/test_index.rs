@@ -2,7 +2,6 @@
 //!
 //! The compiler has listed the tests already. A [`TestIndex`] only tells where each test is written.
 
-use std::collections::BTreeMap;
 use std::ops::Range;
 
 use super::Suite;
@@ -70,11 +69,7 @@ impl TestIndex {
         if listed.kind == TargetKind::Test
             && let Some(target) = suite.target(listed)
         {
-            let mut texts = BTreeMap::new();
-            for (path, bytes) in suite.files.iter().filter(|(it, _)| it.ends_with(".rs")) {
-                texts.insert(path.clone(), String::from_utf8_lossy(bytes).into_owned());
-            }
-            reader.modules = modules::read(&texts, &target.path, &suite.cfg());
+            reader.modules = modules::read(&suite.rust_texts(), &target.path, &suite.cfg());
             reader.add_file(&target.path, "");
         }
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use moulinette_course::rust::module_tree::{self, ParseFile};
+use moulinette_course::rust::module_files::ModuleFolders;
 use syn::{Attribute, Item, Visibility};
 
 use super::mentions::{self, Import, Mention};
@@ -55,30 +55,32 @@ pub enum Meaning {
 impl Tree {
     /// Reads the crate whose root file is `root`. Panics if a file is missing or does not parse.
     pub fn read(root: &Path, read_file: ReadFile) -> Self {
-        let parse_file = |file: &str| {
-            let text = read_file(Path::new(file))?;
-            let parsed = syn::parse_file(&text).unwrap_or_else(|error| panic!("{file}: {error}"));
-            Some(parsed.items)
-        };
         let root = root.to_string_lossy();
-        let module = module_tree::Module::root(&root, &parse_file)
-            .unwrap_or_else(|| panic!("{root} is missing"));
+        let items = parse(&root, read_file).unwrap_or_else(|| panic!("{root} is missing"));
 
         let mut tree = Self::default();
-        tree.add_module(&Vec::new(), &module, &parse_file);
+        tree.add_module(
+            &Vec::new(),
+            &root,
+            &items,
+            &ModuleFolders::beside(&root),
+            read_file,
+        );
         tree
     }
 
-    /// Records `module`, which is at `path`, and its submodules.
+    /// Records the module at `path`, whose `items` are in `file`, and its submodules.
     fn add_module(
         &mut self,
         path: &ModulePath,
-        module: &module_tree::Module,
-        parse_file: ParseFile,
+        file: &str,
+        items: &[Item],
+        folders: &ModuleFolders,
+        read_file: ReadFile,
     ) {
-        self.module(path).file = PathBuf::from(&module.file);
+        self.module(path).file = PathBuf::from(file);
 
-        for item in &module.items {
+        for item in items {
             if mentions::is_test_item(item) {
                 continue;
             }
@@ -90,15 +92,19 @@ impl Tree {
             };
 
             let name = declaration.ident.to_string();
-            let versions = module.open(declaration, parse_file);
-            assert!(
-                !versions.is_empty(),
-                "{}: `mod {name}` has no file",
-                module.file
-            );
-            for submodule in &versions {
-                self.add_module(&child(path, &name), submodule, parse_file);
+            let path = child(path, &name);
+            let written_path = declaration.attrs.iter().find_map(path_in);
+            if let Some((_, items)) = &declaration.content {
+                let folders = folders.of_inline_module(&name, written_path.as_deref());
+                self.add_module(&path, file, items, &folders, read_file);
+                continue;
             }
+
+            let mut candidates = folders.files_of(&name, written_path.as_deref()).into_iter();
+            let (items, found) = candidates
+                .find_map(|it| Some((parse(&it.path, read_file)?, it)))
+                .unwrap_or_else(|| panic!("{file}: `mod {name}` has no file"));
+            self.add_module(&path, &found.path, &items, &found.folders, read_file);
         }
     }
 
@@ -165,6 +171,25 @@ fn definition(item: &Item) -> Option<(&syn::Ident, &Visibility)> {
         Item::Trait(item) => Some((&item.ident, &item.vis)),
         Item::Type(item) => Some((&item.ident, &item.vis)),
         Item::Union(item) => Some((&item.ident, &item.vis)),
+        _ => None,
+    }
+}
+
+/// Returns the items of `file`, or `None` if the file is missing.
+fn parse(file: &str, read_file: ReadFile) -> Option<Vec<Item>> {
+    let text = read_file(Path::new(file))?;
+    let parsed = syn::parse_file(&text).unwrap_or_else(|error| panic!("{file}: {error}"));
+    Some(parsed.items)
+}
+
+/// Returns the value of `attribute`, if it is a `#[path]`.
+fn path_in(attribute: &syn::Attribute) -> Option<String> {
+    let pair = attribute.meta.require_name_value().ok()?;
+    let syn::Expr::Lit(value) = &pair.value else {
+        return None;
+    };
+    match &value.lit {
+        syn::Lit::Str(text) if pair.path.is_ident("path") => Some(text.value()),
         _ => None,
     }
 }

@@ -33,10 +33,7 @@ pub(super) async fn add_bodies(subject: &mut Subject<'_>) -> Result<(), RunError
     let runs = record(subject).await?;
 
     let modules = functions::read_modules(&subject.reference, &subject.roots);
-    let mut types = Types::default();
-    for (module, _) in &modules {
-        types.add(&module.items);
-    }
+    let types = Types::read(&subject.reference, &modules);
 
     let suite = &subject.package.suite;
     for (index, function) in subject.functions.iter_mut().enumerate() {

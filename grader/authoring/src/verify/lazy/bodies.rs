@@ -25,7 +25,7 @@ const SOME_TEXT: &str = "\"xyzzy\"";
 
 /// Proposes the bodies of one function.
 pub(super) struct Proposer<'s> {
-    pub(super) types: &'s Types<'s>,
+    pub(super) types: &'s Types,
     pub(super) signature: &'s Signature,
     /// The `impl` block of a method.
     pub(super) block: Option<&'s ItemImpl>,

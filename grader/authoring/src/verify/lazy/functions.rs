@@ -3,16 +3,20 @@
 //! A function is the student's work unless the starter has it with the same signature and body. So
 //! a placeholder, a wrong body and a missing function all count.
 
+use std::collections::BTreeSet;
 use std::ops::Range;
 
 use proc_macro2::TokenStream;
-use syn::{Block, FnArg, ImplItem, Item, ItemImpl, Signature, Stmt, TraitItem};
+use syn::{FnArg, ItemFn, ItemImpl, Signature};
 
 use super::bodies::Proposer;
-use super::types::{self, Types};
-use crate::verify::function_bodies::{self, Body, source_text};
-use moulinette_course::rust::cfg::is_for_tests;
-use moulinette_course::rust::module_tree::{Module, ParseFile};
+use super::types::Types;
+use crate::verify::function_bodies::{Body, source_text};
+use moulinette_course::rust::cfg::Cfg;
+use moulinette_course::rust::item_path::join;
+use moulinette_course::rust::items::{self, Item};
+use moulinette_course::rust::modules::{self, Module};
+use moulinette_course::rust::source_edit::line_at;
 use moulinette_submission::load::Sources;
 use moulinette_submission::sources::words;
 
@@ -94,49 +98,46 @@ pub(super) fn find(
     has_cases: bool,
 ) -> Vec<Function> {
     let modules = read_modules(reference, roots);
-    let mut types = Types::default();
-    for (module, _) in &modules {
-        types.add(&module.items);
-    }
+    let types = Types::read(reference, &modules);
 
-    let given = Given::read(starter, roots);
-    let mut functions: Vec<Function> = Vec::new();
-    for (module, depth) in &modules {
-        for definition in definitions(&module.items) {
-            let bytes = function_bodies::byte_range(definition.block);
-            // A file may be a module of several crates.
-            let is_known = |known: &Function| known.file == module.file && known.bytes == bytes;
-            if given.has(&definition, &module.file) || functions.iter().any(is_known) {
-                continue;
-            }
+    // A starter may lack the `mod` lines, so all its files count.
+    let given = read_definitions(starter, starter.files.keys().collect());
 
-            let signature = definition.signature;
-            let proposer = Proposer {
-                types: &types,
-                signature,
-                block: definition.owner,
-                may_exit: has_cases && definition.name == "main",
-            };
-
-            let bodies = proposer.bodies();
-            functions.push(Function {
-                file: module.file.clone(),
-                line: signature.ident.span().start().line,
-                bytes,
-                location: Body::new(signature, definition.block, *depth),
-                first_answer: bodies.len(),
-                bodies,
-                is_async: signature.asyncness.is_some(),
-                is_constant: signature.inputs.is_empty() && signature.ident != "main",
-                solution: squeeze(&source_text(definition.block)),
-                is_in_starter: given.has_name(&definition.name),
-                constructor_arguments: constructor_arguments(signature),
-                name: definition.name,
-            });
+    let mut functions = Vec::new();
+    for definition in read_definitions(reference, modules.iter().map(|it| &it.file).collect()) {
+        let Some(signature) = &definition.signature else {
+            continue;
+        };
+        if definition.is_among(&given) {
+            continue;
         }
+
+        let proposer = Proposer {
+            types: &types,
+            signature,
+            block: definition.scope.block.as_ref(),
+            may_exit: has_cases && definition.name == "main",
+        };
+        let bodies = proposer.bodies();
+        let Scope { file, depth, .. } = definition.scope;
+        let text = &reference.files[file];
+
+        functions.push(Function {
+            file: file.to_owned(),
+            line: line_at(text, definition.start),
+            location: Body::new(signature, definition.body.clone(), depth),
+            first_answer: bodies.len(),
+            bodies,
+            is_async: signature.asyncness.is_some(),
+            is_constant: signature.inputs.is_empty() && signature.ident != "main",
+            solution: squeeze(&text[definition.body.clone()]),
+            is_in_starter: given.iter().any(|other| other.name == definition.name),
+            constructor_arguments: constructor_arguments(signature),
+            bytes: definition.body,
+            name: definition.name,
+        });
     }
 
-    functions.sort_by(|one, other| (&one.file, one.line).cmp(&(&other.file, other.line)));
     make_names_unique(&mut functions);
     functions
 }
@@ -178,61 +179,6 @@ fn make_names_unique(functions: &mut [Function]) {
     }
 }
 
-/// The code that the starter gives to the student.
-struct Given {
-    /// The name, the file and the squeezed code of each function.
-    functions: Vec<(String, String, String)>,
-    /// The squeezed text of each file that has a syntax error for the student to correct.
-    unparsed: Vec<String>,
-}
-
-impl Given {
-    fn read(starter: &Sources, roots: &[&str]) -> Self {
-        // A starter may lack the `mod` lines, so every file counts as a root. The roots come first,
-        // since their modules are found in other folders.
-        let mut all_roots = roots.to_vec();
-        all_roots.extend(starter.files.keys().map(String::as_str));
-
-        let mut functions = Vec::new();
-        for (module, _) in read_modules(starter, &all_roots) {
-            for definition in definitions(&module.items) {
-                let code = definition.code();
-                functions.push((definition.name, module.file.clone(), code));
-            }
-        }
-
-        let mut unparsed = Vec::new();
-        for text in starter.files.values() {
-            if syn::parse_file(text).is_err() {
-                unparsed.push(squeeze(text));
-            }
-        }
-        Self {
-            functions,
-            unparsed,
-        }
-    }
-
-    fn has_name(&self, wanted: &str) -> bool {
-        self.functions.iter().any(|(name, _, _)| name == wanted)
-    }
-
-    /// Returns whether the starter has this `definition` from the reference's `file`.
-    fn has(&self, definition: &Definition<'_>, file: &str) -> bool {
-        let mut namesakes: Vec<_> = self.functions.iter().collect();
-        namesakes.retain(|(name, _, _)| *name == definition.name);
-
-        // The reference may have moved the function, so other files count if this file lacks it.
-        if namesakes.iter().any(|(_, own_file, _)| own_file == file) {
-            namesakes.retain(|(_, own_file, _)| own_file == file);
-        }
-
-        let code = definition.code();
-        namesakes.iter().any(|(_, _, given)| *given == code)
-            || self.unparsed.iter().any(|text| text.contains(&code))
-    }
-}
-
 /// Returns `code` without comments and white space.
 fn squeeze(code: &str) -> String {
     let mut squeezed = match code.parse::<TokenStream>() {
@@ -243,141 +189,118 @@ fn squeeze(code: &str) -> String {
     squeezed
 }
 
-/// Returns the modules below the `roots`, except those for tests. Each module comes with the number
-/// of inline modules between its items and the top of their file.
-pub(super) fn read_modules(sources: &Sources, roots: &[&str]) -> Vec<(Module, usize)> {
-    let parse_file: ParseFile<'_> = &|path| {
-        // syn drops a byte order mark, which would shift all positions.
-        let text = sources.files.get(path)?;
-        let text = match text.strip_prefix('\u{feff}') {
-            Some(rest) => format!("   {rest}"),
-            None => text.clone(),
-        };
-
-        let file = syn::parse_file(&text).ok()?;
-        let is_usable = file.shebang.is_none() && !is_for_tests(&file.attrs);
-        is_usable.then_some(file.items)
-    };
-
-    let mut pending = Vec::new();
-    for root in roots {
-        pending.extend(Module::root(root, parse_file).map(|module| (module, 0)));
-    }
-
-    let mut modules = Vec::new();
-    while let Some((module, depth)) = pending.pop() {
-        for item in &module.items {
-            if let Item::Mod(declaration) = item
-                && !is_for_tests(&declaration.attrs)
-            {
-                for inner in module.open(declaration, parse_file) {
-                    let inner_depth = if inner.is_inline { depth + 1 } else { 0 };
-                    pending.push((inner, inner_depth));
-                }
-            }
-        }
-        modules.push((module, depth));
-    }
-    modules
+/// Returns the modules below the `roots`, except those for tests.
+pub(super) fn read_modules(sources: &Sources, roots: &[&str]) -> Vec<Module> {
+    let read = |root: &&str| modules::read_with_disabled(&sources.files, root);
+    roots
+        .iter()
+        .flat_map(read)
+        .filter(|it| !it.is_test)
+        .collect()
 }
 
-/// A function with a body, in the syntax tree of a file.
+/// A function with a body.
 struct Definition<'s> {
     name: String,
-    signature: &'s Signature,
-    block: &'s Block,
-    /// The `impl` block of a method.
-    owner: Option<&'s ItemImpl>,
+    /// The offset in the file of the keyword `fn`.
+    start: usize,
+    /// The byte range of the body in the file.
+    body: Range<usize>,
+    /// The signature, unless it has a syntax error.
+    signature: Option<Signature>,
+    /// The signature and the body, without comments and white space.
+    code: String,
+    scope: Scope<'s>,
 }
 
-impl<'s> Definition<'s> {
-    /// `prefix` is the part of the name before the function's own, such as `Stack::`.
-    fn new(prefix: &str, signature: &'s Signature, block: &'s Block) -> Self {
-        Self {
-            name: format!("{prefix}{}", signature.ident),
-            signature,
-            block,
-            owner: None,
+/// The surroundings of some items.
+#[derive(Clone, Default)]
+struct Scope<'s> {
+    file: &'s str,
+    /// The offset in the file of the text from which the items were read.
+    offset: usize,
+    /// The number of inline modules around the items.
+    depth: usize,
+    /// The part of a function's name before its own, such as `Stack`.
+    owner: String,
+    block: Option<ItemImpl>,
+}
+
+impl Definition<'_> {
+    /// Returns whether the starter's functions, `given`, have this function unchanged.
+    fn is_among(&self, given: &[Self]) -> bool {
+        let mut namesakes = Vec::from_iter(given.iter().filter(|it| it.name == self.name));
+
+        // The reference may have moved the function, so other files count if this file lacks it.
+        let is_in_same_file = |other: &&Self| other.scope.file == self.scope.file;
+        if namesakes.iter().any(is_in_same_file) {
+            namesakes.retain(is_in_same_file);
         }
-    }
-
-    /// Returns the signature and the body, without comments and white space.
-    fn code(&self) -> String {
-        squeeze(&(source_text(self.signature) + &source_text(self.block)))
+        namesakes.iter().any(|other| other.code == self.code)
     }
 }
 
-/// Returns the functions among the `items` of one module, with those inside other functions.
-fn definitions(items: &[Item]) -> Vec<Definition<'_>> {
+/// Returns the functions outside test code in these `files` of `sources`, in source order.
+fn read_definitions<'s>(sources: &Sources, files: BTreeSet<&'s String>) -> Vec<Definition<'s>> {
     let mut found = Vec::new();
-    for item in items {
-        add_definitions(item, "", &mut found);
+    for file in files {
+        let text = &sources.files[file];
+        let scope = Scope {
+            file,
+            ..Scope::default()
+        };
+        found.extend(scope.definitions(&items::read(text, Cfg::host()), text));
     }
     found
 }
 
-/// Adds the functions in `item` to `found`. `prefix` names the function around the item, if any.
-fn add_definitions<'s>(item: &'s Item, prefix: &str, found: &mut Vec<Definition<'s>>) {
-    let own = match item {
-        Item::Fn(function) if !is_for_tests(&function.attrs) => {
-            vec![Definition::new(prefix, &function.sig, &function.block)]
-        }
-        Item::Impl(block) if !is_for_tests(&block.attrs) => methods(block, prefix),
-        Item::Trait(definition) if !is_for_tests(&definition.attrs) => {
-            provided_methods(definition, prefix)
-        }
-        _ => Vec::new(),
-    };
+impl<'s> Scope<'s> {
+    /// Returns the functions among the `items` of `text`, with those inside other functions.
+    fn definitions(&self, items: &[Item], text: &str) -> Vec<Definition<'s>> {
+        let mut found = Vec::new();
+        for item in items.iter().filter(|item| !item.is_test) {
+            let mut inner = self.clone();
+            match (item.keyword.as_str(), &item.body) {
+                ("mod", _) => inner.depth += 1,
+                ("impl" | "trait", _) => {
+                    inner.block = item.parse(text);
+                    inner.owner = join(&self.owner, &name_block(item, inner.block.as_ref()));
+                }
+                ("fn", Some(body)) => {
+                    inner.owner = join(&self.owner, &text[item.name_bytes.clone()]);
+                    inner.offset += body.start + 1;
+                    found.push(Definition {
+                        name: inner.owner.clone(),
+                        start: self.offset + item.keyword_start,
+                        body: self.offset + body.start..self.offset + body.end,
+                        signature: item.parse(text).map(|function: ItemFn| function.sig),
+                        code: squeeze(&text[item.keyword_start..body.end]),
+                        scope: self.clone(),
+                    });
 
-    for definition in own {
-        for statement in &definition.block.stmts {
-            if let Stmt::Item(inner) = statement {
-                add_definitions(inner, &format!("{}::", definition.name), found);
+                    let code = &text[body.start + 1..body.end - 1];
+                    found.extend(inner.definitions(&items::read(code, Cfg::host()), code));
+                }
+                _ => continue,
             }
+            found.extend(inner.definitions(&item.children, text));
         }
-        found.push(definition);
+        found
     }
 }
 
-fn methods<'s>(block: &'s ItemImpl, prefix: &str) -> Vec<Definition<'s>> {
-    let owner = types::name_of(&block.self_ty).unwrap_or_else(|| one_line(&block.self_ty));
-    let prefix = match block.trait_.as_ref().and_then(|it| it.0.segments.last()) {
-        Some(implemented) => format!("{prefix}<{owner} as {}>::", one_line(implemented)),
-        None => format!("{prefix}{owner}::"),
+/// Returns the name of a trait or an `impl`, such as `Stack` or `<Id as From<u8>>`.
+fn name_block(block: &Item, parsed: Option<&ItemImpl>) -> String {
+    let written_type = parsed
+        .map(|it| source_text(&it.self_ty))
+        .unwrap_or_default();
+    let owner = block.owner_name().unwrap_or(&written_type);
+
+    let name = match parsed.and_then(|it| it.trait_.as_ref()?.0.segments.last()) {
+        Some(implemented) => format!("<{owner} as {}>", source_text(implemented)),
+        None => owner.to_owned(),
     };
-
-    let mut methods = Vec::new();
-    for item in &block.items {
-        if let ImplItem::Fn(method) = item
-            && !is_for_tests(&method.attrs)
-        {
-            methods.push(Definition {
-                owner: Some(block),
-                ..Definition::new(&prefix, &method.sig, &method.block)
-            });
-        }
-    }
-    methods
-}
-
-fn provided_methods<'s>(definition: &'s syn::ItemTrait, prefix: &str) -> Vec<Definition<'s>> {
-    let prefix = format!("{prefix}{}::", definition.ident);
-
-    let mut methods = Vec::new();
-    for item in &definition.items {
-        if let TraitItem::Fn(method) = item
-            && let Some(block) = &method.default
-        {
-            methods.push(Definition::new(&prefix, &method.sig, block));
-        }
-    }
-    methods
-}
-
-/// Returns the text of a syntax node, with a single space for each run of white space.
-fn one_line(node: &impl syn::spanned::Spanned) -> String {
-    let text = source_text(node);
-    text.split_whitespace().collect::<Vec<_>>().join(" ")
+    Vec::from_iter(name.split_whitespace()).join(" ")
 }
 
 #[cfg(test)]

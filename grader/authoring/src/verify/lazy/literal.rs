@@ -6,7 +6,7 @@ use syn::{Fields, Item, Type};
 use super::types::{self, Types};
 
 /// Returns an expression for the value of the type `ty` whose `Debug` form is `text`.
-pub(super) fn from_debug(text: &str, ty: Option<&Type>, types: &Types<'_>) -> Option<String> {
+pub(super) fn from_debug(text: &str, ty: Option<&Type>, types: &Types) -> Option<String> {
     let tokens = Vec::from_iter(text.parse::<TokenStream>().ok()?);
     let expression = write(&tokens, ty, types)?;
 
@@ -15,7 +15,7 @@ pub(super) fn from_debug(text: &str, ty: Option<&Type>, types: &Types<'_>) -> Op
     Some(expression)
 }
 
-fn write(tokens: &[TokenTree], ty: Option<&Type>, types: &Types<'_>) -> Option<String> {
+fn write(tokens: &[TokenTree], ty: Option<&Type>, types: &Types) -> Option<String> {
     let text = TokenStream::from_iter(tokens.iter().cloned()).to_string();
     let wraps_string = part(ty, 0).and_then(types::name_of).as_deref() == Some("String");
     if syn::parse_str::<syn::LitStr>(&text).is_ok() && !wraps_string {
@@ -37,7 +37,7 @@ fn write(tokens: &[TokenTree], ty: Option<&Type>, types: &Types<'_>) -> Option<S
 }
 
 /// Writes the value if `ty` is a pointer, which `Debug` does not show.
-fn wrap_pointer(tokens: &[TokenTree], ty: Option<&Type>, types: &Types<'_>) -> Option<String> {
+fn wrap_pointer(tokens: &[TokenTree], ty: Option<&Type>, types: &Types) -> Option<String> {
     let pointer = match ty? {
         Type::Reference(reference) => {
             let value = write(tokens, Some(&reference.elem), types)?;
@@ -53,7 +53,7 @@ fn wrap_pointer(tokens: &[TokenTree], ty: Option<&Type>, types: &Types<'_>) -> O
 }
 
 /// Writes a tuple, a list, a set or a map.
-fn write_collection(group: &Group, ty: Option<&Type>, types: &Types<'_>) -> Option<String> {
+fn write_collection(group: &Group, ty: Option<&Type>, types: &Types) -> Option<String> {
     let is_tuple = group.delimiter() == Delimiter::Parenthesis;
 
     let mut elements = Vec::new();
@@ -82,7 +82,7 @@ fn write_collection(group: &Group, ty: Option<&Type>, types: &Types<'_>) -> Opti
 }
 
 /// Writes the struct or the variant `name`, whose fields are in `group`.
-fn write_fields(name: &str, group: &Group, ty: Option<&Type>, types: &Types<'_>) -> Option<String> {
+fn write_fields(name: &str, group: &Group, ty: Option<&Type>, types: &Types) -> Option<String> {
     let (path, declared) = find_constructor(name, ty, types);
 
     let mut fields = Vec::new();
@@ -109,7 +109,7 @@ fn write_fields(name: &str, group: &Group, ty: Option<&Type>, types: &Types<'_>)
 fn find_constructor<'s>(
     name: &str,
     ty: Option<&Type>,
-    types: &Types<'s>,
+    types: &'s Types,
 ) -> (String, Option<&'s Fields>) {
     let type_name = ty.and_then(types::name_of).unwrap_or_default();
     if matches!(&*type_name, "Option" | "Result") {

@@ -5,63 +5,56 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use syn::{Attribute, GenericArgument, Item, Path, PathArguments, Type};
+use syn::{GenericArgument, Item, Path, PathArguments, Type};
 
 use crate::verify::function_bodies::source_text;
+use moulinette_course::rust::modules::Module;
+use moulinette_course::rust::tokens::compact;
+use moulinette_submission::load::Sources;
 
 /// The structs, enums and type aliases of the reference, by name.
 #[derive(Default)]
-pub(super) struct Types<'s> {
-    definitions: BTreeMap<String, &'s Item>,
+pub(super) struct Types {
+    definitions: BTreeMap<String, Item>,
     /// The types that derive or implement `Default`.
     with_default: BTreeSet<String>,
 }
 
-impl<'s> Types<'s> {
-    /// Adds the types among the `items` of one module.
-    pub(super) fn add(&mut self, items: &'s [Item]) {
-        for item in items {
-            let (name, attributes) = match item {
-                Item::Struct(definition) => (&definition.ident, &definition.attrs),
-                Item::Enum(definition) => (&definition.ident, &definition.attrs),
-                Item::Type(alias) => (&alias.ident, &alias.attrs),
-                Item::Impl(block) => {
-                    self.add_impl(block);
-                    continue;
+impl Types {
+    /// Reads the types in these `modules` of `sources`.
+    pub(super) fn read(sources: &Sources, modules: &[Module]) -> Self {
+        let mut types = Self::default();
+        for module in modules {
+            let text = &sources.files[&module.file];
+            for item in &module.items {
+                if item.trait_name.as_deref() == Some("Default") {
+                    types.with_default.extend(item.type_name.clone());
                 }
-                _ => continue,
-            };
 
-            if attributes.iter().any(may_derive_default) {
-                self.with_default.insert(name.to_string());
+                let is_type = matches!(item.keyword.as_str(), "struct" | "enum" | "type");
+                if is_type && let Some(parsed) = item.parse(text) {
+                    let attributes = compact(&text[item.bytes.start..item.keyword_start]);
+                    if attributes.contains("Default") {
+                        types.with_default.insert(item.name.clone());
+                    }
+                    types.definitions.entry(item.name.clone()).or_insert(parsed);
+                }
             }
-            self.definitions.entry(name.to_string()).or_insert(item);
         }
+        types
     }
 
-    fn add_impl(&mut self, block: &syn::ItemImpl) {
-        if let Some((implemented, _)) = &block.trait_
-            && last_name(implemented) == "Default"
-        {
-            self.with_default.extend(name_of(&block.self_ty));
-        }
+    pub(super) fn definition(&self, name: &str) -> Option<&Item> {
+        self.definitions.get(name)
     }
 
-    pub(super) fn definition(&self, name: &str) -> Option<&'s Item> {
-        self.definitions.get(name).copied()
-    }
-
-    pub(super) fn definitions(&self) -> impl Iterator<Item = &'s Item> {
-        self.definitions.values().copied()
+    pub(super) fn definitions(&self) -> impl Iterator<Item = &Item> {
+        self.definitions.values()
     }
 
     pub(super) fn has_default(&self, name: &str) -> bool {
         self.with_default.contains(name)
     }
-}
-
-fn may_derive_default(attribute: &Attribute) -> bool {
-    !attribute.path().is_ident("doc") && source_text(attribute).contains("Default")
 }
 
 /// Returns the last name in `path`: `Display` for `fmt::Display`, and `Log` for `Log<T>`.

@@ -10,7 +10,7 @@ use moulinette_course::Course;
 use moulinette_course::catalog::Package;
 use moulinette_course::manifest::{self, DependencyKind, Manifest, TargetList};
 use moulinette_course::rust::items;
-use moulinette_course::rust::module_tree::other_module_file;
+use moulinette_course::rust::module_files::other_module_file;
 use moulinette_course::rust::source_edit::patch;
 use moulinette_course::starters::portable_manifest::PortableManifest;
 use moulinette_course::suite::file_use::is_kept_by_test_crate;

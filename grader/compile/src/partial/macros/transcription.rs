@@ -6,6 +6,7 @@
 use std::collections::BTreeSet;
 
 use proc_macro2::{TokenStream, TokenTree};
+use syn::ext::IdentExt;
 
 use super::pieces::{Piece, Repetition, Side, parse, variables};
 use super::rule_matching::{Capture, Captures};
@@ -79,7 +80,9 @@ impl Printer<'_> {
             preceding.ends_with("::") || (preceding.ends_with('.') && !preceding.ends_with(".."));
 
         match token {
-            TokenTree::Ident(name) if !is_member && self.renamed.contains(&name.to_string()) => {
+            TokenTree::Ident(name)
+                if !is_member && self.renamed.contains(&name.unraw().to_string()) =>
+            {
                 format!("{name}_of_macro ")
             }
             _ => one_line(token.clone().into()),

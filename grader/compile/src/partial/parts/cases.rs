@@ -13,6 +13,7 @@
 use std::ops::Range;
 
 use proc_macro2::{TokenStream, TokenTree};
+use quote::ToTokens;
 use syn::parse::{ParseStream, Parser};
 use syn::{Attribute, Expr, FnArg, ItemFn, MetaList, Token};
 
@@ -78,11 +79,10 @@ impl Case {
     }
 }
 
-/// Returns the inputs of the parameterized test `function`, each with its byte range in the source
-/// `text`.
-pub(super) fn cases(function: &ItemFn, text: &str) -> Vec<(Range<usize>, Case)> {
+/// Returns the inputs of the parameterized test `function`, each with its byte range.
+pub(super) fn cases(function: &ItemFn) -> Vec<(Range<usize>, Case)> {
     let mut cases = Vec::new();
-    for (list, entries) in lists(function, text).into_iter().enumerate() {
+    for (list, entries) in lists(function).into_iter().enumerate() {
         for (position, entry) in entries.into_iter().enumerate() {
             let case = Case {
                 list,
@@ -97,12 +97,12 @@ pub(super) fn cases(function: &ItemFn, text: &str) -> Vec<(Range<usize>, Case)> 
 }
 
 /// Returns the inputs (cases) of a parameterized test `function`, as written with the crates rstest
-/// and test-case. `text` is the source of the function's file.
+/// and test-case.
 ///
 /// The inputs are grouped into lists whose members have the same types. The first list has the
 /// `#[case]` and `#[test_case]` attributes. Each `#[values]`, and each dimension of a
 /// `#[test_matrix]`, is a further list.
-fn lists(function: &ItemFn, text: &str) -> Vec<Vec<Entry>> {
+fn lists(function: &ItemFn) -> Vec<Vec<Entry>> {
     let is_rstest = function.attrs.iter().any(is_rstest_attribute);
 
     let mut attribute_cases = Vec::new();
@@ -125,8 +125,8 @@ fn lists(function: &ItemFn, text: &str) -> Vec<Vec<Entry>> {
         match last_segment(&meta.path).as_str() {
             // Outside an rstest function, `#[case]` is another name for `#[test_case]`.
             "test_case" | "case" => attribute_cases.push(test_case_entry(meta)),
-            "values" => value_lists.push(value_entries(&expressions(&meta.tokens), text)),
-            "test_matrix" => value_lists.extend(matrix_dimensions(meta, text)),
+            "values" => value_lists.push(value_entries(&expressions(&meta.tokens))),
+            "test_matrix" => value_lists.extend(matrix_dimensions(meta)),
             _ => {}
         }
     }
@@ -173,26 +173,26 @@ fn test_case_entry(meta: &MetaList) -> Entry {
 
 /// Returns a list of test inputs for each array or tuple in an attribute such as `#[test_matrix([1,
 /// 2], (3, 4))]`.
-fn matrix_dimensions(meta: &MetaList, text: &str) -> Vec<Vec<Entry>> {
+fn matrix_dimensions(meta: &MetaList) -> Vec<Vec<Entry>> {
     let mut dimensions = Vec::new();
     for argument in expressions(&meta.tokens) {
         match argument {
-            Expr::Array(array) => dimensions.push(value_entries(&array.elems, text)),
-            Expr::Tuple(tuple) => dimensions.push(value_entries(&tuple.elems, text)),
+            Expr::Array(array) => dimensions.push(value_entries(&array.elems)),
+            Expr::Tuple(tuple) => dimensions.push(value_entries(&tuple.elems)),
             _ => {}
         }
     }
     dimensions
 }
 
-/// Makes an input of a parameterized test from each of `values`, which were parsed from `text`.
-fn value_entries<'e>(values: impl IntoIterator<Item = &'e Expr>, text: &str) -> Vec<Entry> {
+/// Makes an input of a parameterized test from each of `values`.
+fn value_entries<'e>(values: impl IntoIterator<Item = &'e Expr>) -> Vec<Entry> {
     let mut entries = Vec::new();
     for value in values {
         entries.push(Entry {
             whole: bytes(value),
             syntax: Syntax::Value,
-            arguments: text[bytes(value)].parse().unwrap_or_default(),
+            arguments: value.to_token_stream(),
         });
     }
     entries

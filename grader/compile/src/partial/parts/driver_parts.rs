@@ -7,10 +7,12 @@
 use std::ops::Range;
 
 use syn::visit::Visit;
-use syn::{ExprStruct, Ident, Item, ItemImpl, Member, Visibility};
+use syn::{ExprStruct, Member};
 
-use super::{Outline, Part};
+use super::{Kind, Outline, Part};
+use moulinette_course::rust::items::Item;
 use moulinette_course::rust::source_edit::bytes;
+use moulinette_course::rust::tokens::words;
 
 /// A field initializer in `Driver::default`.
 #[derive(Debug)]
@@ -40,15 +42,46 @@ impl Outline {
             .position(|part| part.name == initializer.field && self.is_driver_field(part))
     }
 
-    /// Marks as required each function that a macro call such as `runner::workloads! { compare }`
-    /// names, so that the function is never removed. `items` are the top-level items of the file.
-    pub(super) fn require_macro_arguments(&mut self, items: &[Item]) {
+    /// Marks the part `index` of a driver as required if generated code refers to its `item`.
+    pub(super) fn protect_from_removal(&mut self, index: usize, item: &Item, text: &str) {
+        let code = &text[item.keyword_start..item.bytes.end];
+        let is_constructor = item.label == "impl Default for Driver";
+
+        self.parts[index].is_required = match item.keyword.as_str() {
+            // The runner calls `pub` functions by name. `pub(super)` helpers can be removed.
+            "fn" => item.visibility == "pub",
+            "struct" | "enum" => item.name == "Driver" && !item.visibility.is_empty(),
+            "impl" if item.label.ends_with(" for Driver") => {
+                is_constructor || self.implements_protocol(code)
+            }
+            _ => item.is_macro_call() && words(code).next() == Some("runner"),
+        };
+
+        if is_constructor && let Ok(block) = syn::parse_str(code) {
+            let mut search = InitializerSearch {
+                offset: item.keyword_start,
+                initializers: &mut self.initializers,
+            };
+            search.visit_item_impl(&block);
+        }
+    }
+
+    /// Returns whether the trait in `code`, an `impl` block, is from an exercise's protocol crate.
+    fn implements_protocol(&self, code: &str) -> bool {
+        let path_start = words(code).nth(1).unwrap_or_default();
+        let mut imports = self.imports.iter().flat_map(|item| &item.imports);
+        let import = imports.rfind(|import| import.name == path_start);
+        import
+            .map_or(path_start, |it| it.root())
+            .ends_with("_protocol")
+    }
+
+    /// Marks as required each function that a macro such as `runner::workloads! { compare }` names.
+    pub(super) fn require_macro_arguments(&mut self) {
         let mut named = Vec::new();
-        for item in items {
-            if let Item::Macro(call) = item {
-                for identifier in self.identifiers.within(&bytes(call)) {
-                    named.push(&identifier.text);
-                }
+        for part in &self.parts {
+            if part.is_call() || part.kind == Kind::Macro {
+                named.extend(self.identifiers.within(&part.whole).map(|it| &it.text));
             }
         }
 
@@ -61,25 +94,14 @@ impl Outline {
     }
 }
 
-/// Returns whether a type with this `name` and `visibility` is the `Driver` that the runner
-/// instantiates.
-pub(super) fn is_driver_type(name: &Ident, visibility: &Visibility) -> bool {
-    name == "Driver" && !matches!(visibility, Visibility::Inherited)
+/// Collects the field initializers of each `Self { .. }` and `Driver { .. }` expression.
+struct InitializerSearch<'a> {
+    /// The offset in the file of the code that is searched.
+    offset: usize,
+    initializers: &'a mut Vec<Initializer>,
 }
 
-/// Returns the field initializers of each `Self { .. }` and `Driver { .. }` expression in `item`.
-pub(super) fn initializers(item: &ItemImpl) -> Vec<Initializer> {
-    let mut search = InitializerSearch::default();
-    search.visit_item_impl(item);
-    search.initializers
-}
-
-#[derive(Default)]
-struct InitializerSearch {
-    initializers: Vec<Initializer>,
-}
-
-impl Visit<'_> for InitializerSearch {
+impl Visit<'_> for InitializerSearch<'_> {
     fn visit_expr_struct(&mut self, literal: &ExprStruct) {
         if !literal.path.is_ident("Self") && !literal.path.is_ident("Driver") {
             return;
@@ -88,7 +110,7 @@ impl Visit<'_> for InitializerSearch {
             if let Member::Named(name) = &field.member {
                 self.initializers.push(Initializer {
                     field: name.to_string(),
-                    whole: bytes(field),
+                    whole: self.offset + bytes(field).start..self.offset + bytes(field).end,
                 });
             }
         }

@@ -3,11 +3,12 @@
 //! A stub calls a function that does not return, so it fits any return type that is written out.
 //! `impl Trait` is the exception, because the compiler infers that type from the body.
 
-use syn::visit::Visit;
-use syn::{ReturnType, Signature, Type, TypeImplTrait, TypeParamBound};
+use quote::ToTokens;
+use syn::{ReturnType, Signature, Type, TypeParamBound};
 
 use crate::partial::token_text::last_segment;
 use moulinette_course::rust::source_edit::instead;
+use moulinette_course::rust::tokens::words;
 
 /// The kind of stub that can replace the body of a disabled function. A stub reports the compile
 /// error when it runs.
@@ -34,7 +35,7 @@ impl Stub {
             && opaque.bounds.iter().any(is_future)
         {
             Self::Future
-        } else if contains_impl_trait(output) {
+        } else if words(&output.to_token_stream().to_string()).any(|word| word == "impl") {
             Self::Impossible
         } else {
             Self::Call
@@ -61,21 +62,4 @@ impl Stub {
 
 fn is_future(bound: &TypeParamBound) -> bool {
     matches!(bound, TypeParamBound::Trait(bound) if last_segment(&bound.path) == "Future")
-}
-
-/// Returns whether `impl Trait` is anywhere in a type, as in `Option<impl Iterator>`.
-fn contains_impl_trait(ty: &Type) -> bool {
-    let mut search = ImplTraitSearch { is_found: false };
-    search.visit_type(ty);
-    search.is_found
-}
-
-struct ImplTraitSearch {
-    is_found: bool,
-}
-
-impl Visit<'_> for ImplTraitSearch {
-    fn visit_type_impl_trait(&mut self, _: &TypeImplTrait) {
-        self.is_found = true;
-    }
 }

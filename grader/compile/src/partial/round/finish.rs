@@ -34,15 +34,7 @@ impl Round<'_> {
         // If no input is left to copy, the whole test is removed.
         self.remove_tests_without_cases();
 
-        // Erase the imports that failed, and the initializers of fields that the submission lacks.
-        // A patch is a byte range with its replacement.
-        let mut patches = Vec::new();
-        for import in &self.outline.imports {
-            patches.extend(import.patches(self.text));
-        }
-        for initializer in &self.omitted_initializers {
-            patches.push(self.erase(initializer));
-        }
+        let mut patches = Vec::from_iter(self.erased.iter().map(|bytes| self.erase(bytes)));
 
         // Expand or split macro calls, so that their items can be disabled separately.
         for (&index, division) in &self.divisions {

@@ -1,21 +1,11 @@
-//! Tracks the names that leave the scopes of a test program, and disables the code that would
-//! still compile without them. See [`crate::partial::scopes`] for examples.
+//! Tracks the names that leave the scopes of a program, and disables the code that uses
+//! them. See [`crate::partial::scopes`] for examples.
 
 use super::{Fault, Round};
-use crate::partial::identifiers::{Identifier, Usage};
+use crate::partial::identifiers::{Identifier, Usage, is_capitalized};
 use crate::partial::parts::{Kind, Part};
 use crate::partial::scopes::{GLOB, Removed, Scopes};
-use crate::partial::{Loss, Module};
-
-/// A use of a removed name that the compiler might accept with another meaning.
-struct StaleUse<'r> {
-    /// The index in the outline of the item, method or field that contains the use.
-    part: usize,
-    /// The byte offset of the use.
-    offset: usize,
-    /// The reason why the name was removed.
-    loss: &'r Loss,
-}
+use crate::partial::{Loss, Module, Role};
 
 impl Round<'_> {
     /// Records that the item `name` was removed from `module`, for the reason `loss`. For a macro,
@@ -65,42 +55,56 @@ impl Round<'_> {
     ///
     /// An item that uses a removed type is always disabled. This saves a round of compilation.
     pub(crate) fn follow(&mut self, removed: &[Removed], scopes: &Scopes) {
-        for stale in self.find_stale_uses(removed, scopes) {
-            let part = &self.outline.parts[stale.part];
-            if part.kind == Kind::Macro {
-                // The definition stays. Its name counts as removed, which disables its callers.
-                self.remove_name(&part.name.clone(), None, stale.loss);
-            } else if part.body_contains(stale.offset) {
-                self.disable(stale.part, Fault::BODY, stale.loss);
-            } else {
-                self.disable(stale.part, Fault::DECLARATION, stale.loss);
+        let outline = self.outline;
+        for identifier in outline.identifiers.all().iter().filter(|it| it.starts_path) {
+            for lost in removed {
+                let may_refer_to_it = lost.name == identifier.text || lost.name == GLOB;
+                if may_refer_to_it
+                    && let Some(index) = outline.part_at(&identifier.bytes)
+                    && self.may_change(identifier, &outline.parts[index], lost, scopes)
+                {
+                    self.disable_user(index, identifier, &lost.loss);
+                }
             }
         }
     }
 
-    /// Returns the identifiers of this file whose meaning may change without the `removed` names.
-    fn find_stale_uses<'r>(&self, removed: &'r [Removed], scopes: &Scopes) -> Vec<StaleUse<'r>> {
-        let mut stale_uses = Vec::new();
-        for identifier in self.outline.identifiers.all() {
-            if !identifier.starts_path {
-                continue;
-            }
+    /// Disables the code of a driver that uses a type which this round removes, directly or not.
+    ///
+    /// The compiler would report that code in the next round, so this only saves compilations.
+    pub(crate) fn disable_users_of_lost_types(&mut self) {
+        if self.editor.role != Role::Driver {
+            return;
+        }
 
-            for lost in removed {
-                let may_refer_to_it = lost.name == identifier.text || lost.name == GLOB;
-                if may_refer_to_it
+        while let Some(name) = self.pending.pop() {
+            let loss = self.causes[&name].clone();
+            for identifier in self.outline.identifiers.all() {
+                let names_type = identifier.starts_path && is_capitalized(&identifier.text);
+                if names_type
+                    && identifier.text == name
                     && let Some(index) = self.outline.part_at(&identifier.bytes)
-                    && self.may_change(identifier, &self.outline.parts[index], lost, scopes)
+                    && self.outline.parts[index].name != name
                 {
-                    stale_uses.push(StaleUse {
-                        part: index,
-                        offset: identifier.bytes.start,
-                        loss: &lost.loss,
-                    });
+                    self.disable_user(index, identifier, &loss);
                 }
             }
         }
-        stale_uses
+    }
+
+    /// Disables the part `index`, in which `identifier` names something that was removed.
+    fn disable_user(&mut self, index: usize, identifier: &Identifier, loss: &Loss) {
+        let part = &self.outline.parts[index];
+        if part.kind == Kind::Macro && self.editor.role != Role::Driver {
+            // The definition stays. Its name counts as removed, which disables its callers.
+            self.remove_name(&part.name, None, loss);
+        } else if part.body_contains(identifier.bytes.start) {
+            // Disabling only one field keeps a driver constructible.
+            let field = self.outline.driver_field_initialized_at(&identifier.bytes);
+            self.disable(field.unwrap_or(index), Fault::BODY, loss);
+        } else {
+            self.disable(index, Fault::DECLARATION, loss);
+        }
     }
 
     /// Returns whether `identifier` may refer to something else now that the name `removed` is out

@@ -5,10 +5,9 @@ use std::ops::Range;
 use super::{Fault, Round};
 use crate::diagnostics::Message;
 use crate::partial::hits::Hit;
-use crate::partial::imports::Leaf;
 use crate::partial::parts::Kind;
-use crate::partial::scopes::GLOB;
 use crate::partial::{Loss, Role};
+use moulinette_course::rust::imports::Import;
 
 /// The error codes for a member that the trait does not declare. Removing the member fixes these
 /// errors.
@@ -59,39 +58,41 @@ impl Round<'_> {
     /// compiler's `error`. Returns `false` for a driver's import from the standard library, the
     /// runner or the protocol, which the submission cannot have broken.
     fn resolve_in_import(&mut self, index: usize, place: &Range<usize>, error: &Message) -> bool {
-        let import = &mut self.outline.imports[index];
-        if self.editor.role == Role::Driver && import.is_ours() {
+        let item = &self.outline.imports[index];
+        if self.editor.role == Role::Driver && item.is_ours() {
             return false;
         }
 
-        let module = import.module.clone();
-        for leaf in import.mark_lost(place) {
-            let loss = self.cause_of_import(&leaf, error);
+        let branch = item.branch_at(self.text, place.start);
+        let is_in_branch = |import: &&Import| branch.contains(&import.last_token.start);
+        for import in item.imports.iter().filter(is_in_branch) {
+            let loss = self.cause_of_import(import, error);
             self.record_first_loss(&loss);
 
-            let name_in_scope = if leaf.is_glob() { GLOB } else { &leaf.name };
-            self.remove_name(name_in_scope, Some(module.clone()), &loss);
-            if !leaf.name.is_empty() {
-                self.record_cause(leaf.name, &loss);
+            self.remove_name(&import.name, Some(item.module.clone()), &loss);
+            if import.name != "_" {
+                self.record_cause(import.name.clone(), &loss);
             }
         }
+        self.erased.push(branch);
         true
     }
 
     /// Returns the reason to report for an imported name that has an `error`.
-    fn cause_of_import(&self, leaf: &Leaf, error: &Message) -> Loss {
+    fn cause_of_import(&self, import: &Import, error: &Message) -> Loss {
         // If we removed the name from another module, report the original reason.
-        let root = leaf.root();
+        let root = import.root();
+        let original_name = import.path.rsplit("::").next().unwrap_or_default();
         let is_from_checks =
             ["super", "crate", "self"].contains(&root) || self.outline.declares_file_module(root);
-        if is_from_checks && let Some(original) = self.editor.causes.get(leaf.original_name()) {
+        if is_from_checks && let Some(original) = self.editor.causes.get(original_name) {
             return original.clone();
         }
 
         let mut loss = Loss::of(error);
         // One message may list several imports. Report each one separately.
         if UNRESOLVED_PATH.contains(&error.code.as_str()) {
-            loss.message = format!("unresolved import `{}`", leaf.path);
+            loss.message = format!("unresolved import `{}`", import.path);
         }
         loss
     }
@@ -117,7 +118,7 @@ impl Round<'_> {
             && NO_SUCH_FIELD.contains(&error_code)
             && let Some(initializer) = empty_initializer(self.text, place)
         {
-            self.omitted_initializers.push(initializer);
+            self.erased.push(initializer);
             return true;
         }
 

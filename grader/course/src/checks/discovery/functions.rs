@@ -2,12 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use syn::{Item, ItemFn};
-
-use super::{Header, line_of, parse};
-use crate::rust::cfg::is_test_function;
+use super::Header;
 use crate::rust::item_path::join;
-use crate::rust::module_tree::Module;
+use crate::rust::modules;
+use crate::rust::source_edit::line_at;
 
 /// The position, doc comment and test attribute of one function, as read from the source code.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -17,39 +15,28 @@ pub struct Documented {
     /// The requirements and the summary in the function's doc comment. Either may be empty.
     pub(crate) header: Header,
     /// Whether the function has an attribute such as `#[test]`, `#[tokio::test]` or `#[rstest]`.
-    pub(crate) looks_like_test: bool,
+    pub(crate) is_test: bool,
 }
-
-/// A function that returns the text of a file by its path in the crate.
-type ReadFile<'a> = &'a dyn Fn(&str) -> Option<String>;
 
 /// Returns the functions of the crate whose root file is `root`, by their path in the crate, such
-/// as `list::tests::pops`.
+/// as `list::tests::pops`. The paths have no `r#`.
 ///
 /// Functions that macros generate are left out. A file that is missing or invalid counts as empty.
-pub fn functions(root: &str, read_file: ReadFile<'_>) -> BTreeMap<String, Documented> {
-    let parse_file = |file: &str| Some(parse(file, &read_file(file)?).ok()?.items);
-
+pub fn functions(root: &str, texts: &BTreeMap<String, String>) -> BTreeMap<String, Documented> {
     let mut functions = BTreeMap::new();
-    let mut pending = Vec::from_iter(Module::root(root, &parse_file));
-    while let Some(module) = pending.pop() {
-        for item in &module.items {
-            if let Item::Fn(function) = item {
-                let path = join(&module.path, &function.sig.ident.to_string());
-                functions.insert(path, describe(function));
-            }
+    for module in modules::read_with_disabled(texts, root) {
+        let text = &texts[&module.file];
+        for item in module.items.iter().filter(|item| item.keyword == "fn") {
+            let attributes = item.parse(text).map(|function: syn::ItemFn| function.attrs);
+            let documented = Documented {
+                line: line_at(text, item.name_bytes.start) as u32,
+                header: Header::optional(&attributes.unwrap_or_default()),
+                is_test: item.is_test_function,
+            };
+            functions.insert(join(&module.path, &item.name), documented);
         }
-        pending.extend(module.submodules(&parse_file));
     }
     functions
-}
-
-fn describe(function: &ItemFn) -> Documented {
-    Documented {
-        line: line_of(function.sig.ident.span()),
-        header: Header::optional(&function.attrs),
-        looks_like_test: is_test_function(&function.attrs),
-    }
 }
 
 #[cfg(test)]
@@ -58,17 +45,19 @@ mod tests {
 
     #[test]
     fn headers_are_optional_and_are_found_in_modules() {
-        let text = |path: &str| {
-            Some(String::from(match path {
-                "tests/a.rs" => {
-                    "/// R1, R3: every tick\n/// counts.\nfn tick() {}\nmod inner { mod file; #[path = \"x.rs\"] mod moved; fn plain() {} }"
-                }
-                "tests/inner/file/mod.rs" => "\n/// Note: no requirement.\nfn deep() {}",
-                "tests/inner/x.rs" => "/// R2: found.\nfn far() {}",
-                _ => return None,
-            }))
-        };
-        let found = functions("tests/a.rs", &text);
+        let root = "/// R1, R3: every tick\n/// counts.\nfn tick() {}
+            #[cfg(windows)] mod inner { mod file; #[path = \"x.rs\"] mod moved; fn plain() {} }";
+        let texts = [
+            ("tests/a.rs", root),
+            (
+                "tests/inner/file/mod.rs",
+                "\n/// Note: no requirement.\nfn deep() {}",
+            ),
+            ("tests/inner/x.rs", "/// R2: found.\nfn far() {}"),
+        ];
+        let texts = texts.map(|(path, text)| (path.to_owned(), text.to_owned()));
+
+        let found = functions("tests/a.rs", &texts.into());
         let shown = found.iter().map(|(path, Documented { line, header, .. })| {
             format!("{path}:{line} {:?} {}", header.requirements, header.summary)
         });

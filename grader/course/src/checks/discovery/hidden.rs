@@ -9,9 +9,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use syn::{FnArg, Item, ItemFn, ReturnType, Signature, Type};
 
 use super::header::{HeaderError, first_paragraph, starts_with_requirement};
-use super::invocation::invocation;
 use super::{Header, Problem, line_of, parse};
-use crate::rust::module_tree::ModuleFolders;
+use crate::rust::module_files::ModuleFolders;
 
 /// The word that an author puts at the start of a doc comment to say that a function is no check,
 /// although the function has the signature of a check.
@@ -50,8 +49,10 @@ pub fn hidden_checks(
 ) -> Result<Vec<Check>, Vec<Problem>> {
     let root = parse(file, text).map_err(|problem| vec![problem])?.items;
 
-    // The file must call `judge::main!` exactly once.
-    invocation(file, &root, &["judge", "main"]).map_err(|problem| vec![problem])?;
+    if !root.iter().any(is_call_of_main) {
+        let message = "`judge::main!` is missing: add it at the top level of the file";
+        return Err(vec![Problem::of_file(file, message)]);
+    }
 
     let mut collector = Collector::default();
 
@@ -73,6 +74,13 @@ pub fn hidden_checks(
         Some((first.len(), first.clone()))
     });
     Ok(checks)
+}
+
+fn is_call_of_main(item: &Item) -> bool {
+    let Item::Macro(call) = item else {
+        return false;
+    };
+    call.mac.path.segments.iter().any(|it| it.ident == "main")
 }
 
 /// Whether `judge::main!` looks for checks in a file.

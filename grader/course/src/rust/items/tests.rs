@@ -1,10 +1,9 @@
 //! Tests of reading the items of one file.
 
 use super::*;
-use crate::rust::cfg::{is_for_tests, is_test_function};
 
 #[test]
-fn tokens_and_syntax_trees_agree_on_tests() {
+fn attributes_decide_which_items_are_tests() {
     for (attribute, is_function, is_test) in [
         ("tokio::test(flavor = \"a\")", true, true),
         ("test_case(1)", true, true),
@@ -18,11 +17,9 @@ fn tokens_and_syntax_trees_agree_on_tests() {
     ] {
         let code = format!("#[{attribute}] fn f() {{}}");
         let item = &read(&code, Cfg::host())[0];
-        let parsed = syn::parse_str::<syn::ItemFn>(&code).unwrap().attrs;
 
         let expected = (is_function, is_test);
         assert_eq!((item.is_test_function, item.is_test), expected, "{code}");
-        assert_eq!((is_test_function(&parsed), is_for_tests(&parsed)), expected);
     }
 }
 

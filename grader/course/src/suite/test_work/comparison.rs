@@ -7,7 +7,7 @@ use super::entry::{Entry, Owner, Reader, ancestors};
 use super::mentions::Mentions;
 use crate::file_path::is_in_secret_folder;
 use crate::rust::cfg::Cfg;
-use crate::rust::module_tree::other_module_file;
+use crate::rust::module_files::other_module_file;
 use crate::rust::tokens::words;
 use crate::rust::{items, modules};
 

@@ -11,7 +11,7 @@ use moulinette_compile::context::Context;
 use moulinette_compile::includes::Built;
 use moulinette_course::catalog::Package;
 use moulinette_course::file_path::{is_in_secret_folder, join};
-use moulinette_course::rust::module_tree::other_module_file;
+use moulinette_course::rust::module_files::other_module_file;
 use moulinette_course::suite::Test;
 use moulinette_course::suite::extracted::Example;
 use moulinette_course::suite::listing::{Listed, Listing};

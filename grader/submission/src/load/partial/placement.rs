@@ -12,7 +12,7 @@ use crate::cfg::Cfg;
 use crate::completion::is_outside_build;
 use crate::modules::{self, parent};
 use crate::sources::{file_name, normalize};
-use moulinette_course::rust::module_tree::other_module_file;
+use moulinette_course::rust::module_files::other_module_file;
 use moulinette_model::exercise::Exercise;
 
 /// The maximum number of rounds in which uploaded files are matched with paths in the crate. Each

@@ -1,6 +1,4 @@
 //! Small crates that show each rule by which rustc finds the file of a module.
-//!
-//! The tests of [`crate::rust::module_tree`] check this table against rustc itself.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -11,8 +9,6 @@ pub struct Layout {
     pub name: &'static str,
     /// The path and the text of each file that `rustc --test` reads. The first is the crate root.
     compiled: &'static [(&'static str, &'static str)],
-    /// Empty files that rustc reads only in another configuration.
-    pub(crate) configured_out: &'static [&'static str],
     /// Empty files that only a wrong rule would lead to.
     unused: &'static [&'static str],
 }
@@ -35,7 +31,7 @@ impl Layout {
         for &(path, text) in self.compiled {
             files.insert(path.to_owned(), text.to_owned());
         }
-        for &path in self.configured_out.iter().chain(self.unused) {
+        for &path in self.unused {
             files.insert(path.to_owned(), String::new());
         }
         files
@@ -53,19 +49,16 @@ pub const LAYOUTS: &[Layout] = &[
             ("src/b/mod.rs", "mod y;"),
             ("src/b/y/mod.rs", ""),
         ],
-        configured_out: &[],
         unused: &["src/x.rs", "src/b/mod/y.rs", "src/lib/a.rs"],
     },
     Layout {
         name: "submodules are beside a crate root of any name",
         compiled: &[("tests/sums.rs", "mod common;"), ("tests/common.rs", "")],
-        configured_out: &[],
         unused: &["tests/sums/common.rs"],
     },
     Layout {
         name: "a crate root may be in the top folder",
         compiled: &[("main.rs", "mod a;"), ("a.rs", "mod b;"), ("a/b.rs", "")],
-        configured_out: &[],
         unused: &["b.rs"],
     },
     Layout {
@@ -75,7 +68,6 @@ pub const LAYOUTS: &[Layout] = &[
             ("src/a/b/c.rs", "mod d { mod e; }"),
             ("src/a/b/c/d/e.rs", ""),
         ],
-        configured_out: &[],
         unused: &["src/c.rs", "src/a/b/d/e.rs"],
     },
     Layout {
@@ -89,7 +81,6 @@ pub const LAYOUTS: &[Layout] = &[
             ("src/x.rs", ""),
             ("y.txt", ""),
         ],
-        configured_out: &[],
         unused: &["src/a/x.rs", "src/a/b.rs", "src/y.txt"],
     },
     Layout {
@@ -100,7 +91,6 @@ pub const LAYOUTS: &[Layout] = &[
             ("src/c.rs", r#"mod d { #[path = "y.rs"] mod e; }"#),
             ("src/c/d/y.rs", ""),
         ],
-        configured_out: &[],
         unused: &["src/x.rs", "src/y.rs", "src/d/y.rs"],
     },
     Layout {
@@ -114,7 +104,6 @@ pub const LAYOUTS: &[Layout] = &[
             ("src/p/c.rs", ""),
             ("src/p/q/e.rs", ""),
         ],
-        configured_out: &[],
         unused: &["src/a/b/c.rs", "src/a/p/c.rs", "src/q/e.rs"],
     },
     Layout {
@@ -123,7 +112,6 @@ pub const LAYOUTS: &[Layout] = &[
             ("src/lib.rs", r#"mod a { #![path = "p"] mod b; }"#),
             ("src/p/b.rs", ""),
         ],
-        configured_out: &[],
         unused: &["src/a/b.rs"],
     },
     Layout {
@@ -134,7 +122,6 @@ pub const LAYOUTS: &[Layout] = &[
             ("src/p/b.rs", ""),
             ("src/p/c/d.rs", ""),
         ],
-        configured_out: &[],
         unused: &["src/p/x/b.rs", "src/a/b.rs", "src/p/x/c/d.rs"],
     },
     Layout {
@@ -144,7 +131,6 @@ pub const LAYOUTS: &[Layout] = &[
             ("src/type.rs", ""),
             ("src/match/fn/mod.rs", ""),
         ],
-        configured_out: &[],
         unused: &["src/r#type.rs"],
     },
     Layout {
@@ -157,7 +143,6 @@ pub const LAYOUTS: &[Layout] = &[
             ("src/x.rs", ""),
             ("src/y.rs", ""),
         ],
-        configured_out: &[],
         unused: &["src/a.rs", "src/b.rs"],
     },
     Layout {
@@ -166,7 +151,6 @@ pub const LAYOUTS: &[Layout] = &[
             ("src/lib.rs", r#"#[path = "x.rs"] #[path = "y.rs"] mod a;"#),
             ("src/x.rs", ""),
         ],
-        configured_out: &[],
         unused: &["src/y.rs"],
     },
     Layout {
@@ -182,7 +166,6 @@ pub const LAYOUTS: &[Layout] = &[
             ("src/b.rs", ""),
             ("src/p/d.rs", ""),
         ],
-        configured_out: &["src/w.rs", "src/a.rs", "src/c/d.rs"],
-        unused: &[],
+        unused: &["src/w.rs", "src/a.rs", "src/c/d.rs"],
     },
 ];

@@ -1,4 +1,6 @@
-//! The rules by which rustc finds the file of a module. They do not depend on how code is parsed.
+//! The rules by which rustc finds the file of a module.
+//!
+//! See "Module source filenames" and "The `path` attribute" in the Rust Reference.
 
 use crate::file_path::{folder_of, join};
 
