@@ -17,7 +17,6 @@ use moulinette_engine::run::RunError;
 use moulinette_model::rules::CourseRules;
 use moulinette_model::run_results::CheckRecord;
 
-mod api;
 mod batch;
 mod budgets;
 mod cached;
@@ -156,7 +155,6 @@ pub async fn exercise(
 
     let mut warnings = translations::warn_of_missing(course, package, rules);
     warnings.extend(cap::warn_of_unexplained_checks(package));
-    warnings.extend(samples::warn_of_obsolete_points_key(course, id));
 
     // 2. Grade the cases.
     let outcomes = case::run(grader, package, &plan.cases).await?;

@@ -12,7 +12,7 @@ use super::programs::{self, Programs};
 use super::reference;
 use super::rustc::{Builder, Emit};
 use moulinette_model::scope::Scope;
-use moulinette_submission::sources::normalize;
+use moulinette_submission::sources::relative_to;
 
 /// The files and variables that some compiler calls have read, according to their dep-info output.
 #[derive(Debug, Clone, Default)]
@@ -264,10 +264,4 @@ fn output_name(job: &Job) -> Option<OsString> {
         let path = argument.strip_prefix("-o").or(linked)?;
         Path::new(path).file_name().map(OsStr::to_owned)
     })
-}
-
-/// Returns `path` relative to `folder`, or `None` if it leads outside.
-fn relative_to(folder: &Path, path: &str) -> Option<String> {
-    let relative = Path::new(path).strip_prefix(folder).ok()?;
-    normalize(relative.to_str()?)
 }

@@ -95,7 +95,7 @@ impl Macros {
                 in_foreign_import = starts_foreign_import(tokens, at);
             } else if is_definition(tokens, at) {
                 self.defined.insert(word.to_owned());
-            } else if is_call(tokens, at) {
+            } else if tokens.macro_arguments(at).is_some() {
                 self.called.insert(word.to_owned());
             } else if (in_foreign_import && ends_path) || follows_as {
                 self.imported.insert(word.to_owned());
@@ -160,7 +160,7 @@ fn unqualified_calls(tokens: &Tokens, names: &BTreeSet<String>) -> Vec<usize> {
         }
 
         if let Some(name) = tokens.word(at)
-            && is_call(tokens, at)
+            && tokens.macro_arguments(at).is_some()
         {
             if names.contains(name) && !has_path(tokens, at) {
                 offsets.push(tokens.span(at).byte_range().start);
@@ -220,7 +220,7 @@ pub(crate) fn rename(text: &str, names: &BTreeSet<String>, alias: &str) -> Strin
             }
 
             // A call with a path, such as `dependency::name!`, may mean another crate's macro.
-            let is_local_call = is_call(&tokens, at) && !has_path(&tokens, at);
+            let is_local_call = tokens.macro_arguments(at).is_some() && !has_path(&tokens, at);
             if is_local_call || is_definition(&tokens, at) {
                 let end = tokens.span(at).byte_range().end;
                 patches.push((end..end, format!("_{alias}")));
@@ -229,11 +229,6 @@ pub(crate) fn rename(text: &str, names: &BTreeSet<String>, alias: &str) -> Strin
         patches
     });
     patch(text, patches)
-}
-
-/// Returns whether the token at index `at` is the name in a macro call.
-pub(crate) fn is_call(tokens: &Tokens, at: usize) -> bool {
-    tokens.punct(at + 1, '!') && tokens.group(at + 2).is_some()
 }
 
 /// Returns whether the token `at` follows `macro_rules!`.

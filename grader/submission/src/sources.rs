@@ -1,8 +1,9 @@
 //! The files of one submitted exercise, held in memory.
 
 use std::collections::BTreeMap;
+use std::path::Path;
 
-use moulinette_course::hash_file;
+use moulinette_course::{file_path, hash_file};
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::message::Message;
 use moulinette_model::verdict::{Finding, FindingKind};
@@ -105,21 +106,15 @@ pub(super) fn note(rule: &str, file: &str, message: Message) -> Finding {
 
 /// Resolves `.` and `..` in a relative path. Returns `None` if the path leaves its base folder.
 pub fn normalize(path: &str) -> Option<String> {
-    if path.starts_with('/') {
-        return None;
-    }
+    let resolved = file_path::join("", path);
+    let is_outside = resolved.starts_with('/') || resolved.split('/').next() == Some("..");
+    (!is_outside).then_some(resolved)
+}
 
-    let mut parts = Vec::new();
-    for part in path.split('/') {
-        match part {
-            "" | "." => {}
-            ".." => {
-                parts.pop()?;
-            }
-            name => parts.push(name),
-        }
-    }
-    Some(parts.join("/"))
+/// Returns `path` relative to `folder`, or `None` if it leads outside.
+pub fn relative_to(folder: &Path, path: &str) -> Option<String> {
+    let relative = Path::new(path).strip_prefix(folder).ok()?;
+    normalize(relative.to_str()?)
 }
 
 /// Returns the last component of a path with `/` between folders.

@@ -12,6 +12,7 @@ use semver::Version;
 use serde::{Deserialize, Serialize};
 
 use moulinette_course::Course;
+use moulinette_model::crates::Series;
 use moulinette_model::ids::ExerciseId;
 
 #[derive(Serialize, Deserialize)]
@@ -31,15 +32,9 @@ struct Package {
 }
 
 impl Package {
-    /// Returns the Cargo package's name and its range of compatible versions, such as `[1, 0, 0]`
-    /// for 1.4.2 and `[0, 8, 0]` for 0.8.5. Cargo allows only one version of a crate in each range.
-    fn compatibility_range(&self) -> (&str, [u64; 3]) {
-        let range = match (self.version.major, self.version.minor) {
-            (0, 0) => [0, 0, self.version.patch],
-            (0, minor) => [0, minor, 0],
-            (major, _) => [major, 0, 0],
-        };
-        (&self.name, range)
+    /// Returns the crate's name and series. Cargo allows only one version of a crate in a series.
+    fn series(&self) -> (&str, Series) {
+        (&self.name, Series::of(&self.version))
     }
 }
 
@@ -48,12 +43,12 @@ impl Lockfile {
     /// version of that crate already.
     fn extend(&mut self, mut other: Self) {
         let packages = self.package.iter();
-        let locked: Vec<_> = packages.map(Package::compatibility_range).collect();
+        let locked: Vec<_> = packages.map(Package::series).collect();
 
         other.package.retain(|package| {
             // Only packages from outside the workspace have a `source`.
             let is_third_party = package.other.contains_key("source");
-            is_third_party && !locked.contains(&package.compatibility_range())
+            is_third_party && !locked.contains(&package.series())
         });
         self.package.extend(other.package);
     }

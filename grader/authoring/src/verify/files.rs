@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::{Problem, api, starter, translations};
+use super::{Problem, starter, translations};
 use crate::{samples, statement};
 use moulinette_course::Course;
 use moulinette_course::catalog::Package;
@@ -45,14 +45,14 @@ const REQUIRED_SAMPLES: &[&str] = &["perfect", "half-finished", "does-not-compil
 
 /// Returns the problems that can be found in the files of an exercise without compiling them:
 /// missing or unused files, faults in the starter's manifest and in the statement, untested
-/// requirements or public items, and faulty translations.
+/// requirements, and faulty translations.
 pub(super) fn problems(course: &Course, package: &Package) -> Vec<Problem> {
     let exercise = &package.exercise;
     let mut problems = check_layout(course, package);
 
     // An exercise is "specified" if every check other than the lints names a requirement. Stricter
-    // rules then apply to its starter and its reference. An exercise that was adopted from existing
-    // crates has no requirements, and is spared these rules.
+    // rules then apply to its starter. An exercise that was adopted from existing crates has no
+    // requirements, and is spared these rules.
     let manifest_path = format!("templates/{}/Cargo.toml", exercise.id);
     if package.is_specified()
         && let Some(manifest) = course.text(&manifest_path)
@@ -72,12 +72,6 @@ pub(super) fn problems(course: &Course, package: &Package) -> Vec<Problem> {
 
     problems.extend(check_requirements(package));
     problems.extend(check_completion(package));
-
-    // Every public item of the reference must be used by a check. An exercise with cases is exempt,
-    // because cases reach the public items through `main`.
-    if package.is_specified() && !package.suite.has_cases {
-        problems.extend(check_public_items(course, package));
-    }
     problems.extend(translations::problems(course, package));
     problems
 }
@@ -187,41 +181,4 @@ fn check_completion(package: &Package) -> Option<Problem> {
     let path = format!("exercises/{}/exercise.toml", exercise.id);
     let message = format!("`{id}` {fault}; set `completion.check` to a test that always runs");
     Some(Problem::new(path, message))
-}
-
-/// Checks that every public item of the reference is used by a public check, the driver or a
-/// workload.
-///
-/// The driver is the code that calls a submission for the hidden checks, and a workload is an
-/// operation whose performance is measured.
-fn check_public_items(course: &Course, package: &Package) -> Vec<Problem> {
-    let folder = format!("reference/{}", package.exercise.id);
-    let mut reference = Vec::new();
-    for (path, bytes) in course.below(&format!("{folder}/src")) {
-        if path.ends_with(".rs") {
-            reference.push(String::from_utf8_lossy(bytes).into_owned());
-        }
-    }
-
-    // Collect the texts that may call the reference: the driver, the files of the public checks,
-    // and the workloads.
-    let mut calling_sources = Vec::new();
-    for (_, text) in &package.driver {
-        calling_sources.push(text.clone());
-    }
-    for bytes in package.suite.files.values() {
-        calling_sources.push(String::from_utf8_lossy(bytes).into_owned());
-    }
-    if let Some(workload) = &package.workload {
-        calling_sources.push(workload.clone());
-    }
-
-    let mut problems = Vec::new();
-    for name in api::unused(&reference, &calling_sources) {
-        let message = format!(
-            "no public check, step or workload uses `{name}`; use it in one, or make it private"
-        );
-        problems.push(Problem::new(&folder, message));
-    }
-    problems
 }

@@ -62,46 +62,13 @@ pub enum GeneratedError {
     #[error(
         "cannot list mutants with cargo-mutants: {0}; install it with `cargo install --locked cargo-mutants`"
     )]
-    List(#[from] ListError),
+    List(#[from] io::Error),
+    /// The diff of the mutant with this name cannot be applied.
+    #[error("the diff of `{0}` does not fit the reference; update cargo-mutants")]
+    Diff(String),
     /// Grading failed.
     #[error(transparent)]
     Run(#[from] RunError),
-}
-
-/// The reason why cargo-mutants gave no usable list.
-#[derive(Debug, thiserror::Error)]
-pub enum ListError {
-    /// The reference cannot be written to a temporary folder, or cargo cannot be started.
-    #[error(transparent)]
-    Start(#[from] io::Error),
-    /// cargo-mutants has failed with this error output.
-    #[error("{0}")]
-    Failed(String),
-    /// The output of cargo-mutants is not a list of mutants.
-    #[error(transparent)]
-    Output(#[from] serde_json::Error),
-    /// The diff of a mutant cannot be applied.
-    #[error("{mutant}: {error}")]
-    Diff {
-        /// The mutant's name.
-        mutant: String,
-        /// The reason why the mutant's diff cannot be applied.
-        error: DiffError,
-    },
-}
-
-/// The reason why a diff cannot be applied to the reference.
-#[derive(Debug, thiserror::Error)]
-pub enum DiffError {
-    /// The diff changes a file that the reference lacks.
-    #[error("the reference has no `{0}`")]
-    UnknownFile(String),
-    /// The diff is malformed.
-    #[error(transparent)]
-    Parse(#[from] diffy::ParsePatchError),
-    /// The diff does not match the file.
-    #[error(transparent)]
-    Apply(#[from] diffy::ApplyError),
 }
 
 impl Generated {
@@ -200,7 +167,7 @@ fn to_cases(
     reference: &Sources,
     package: &Package,
     mutants: Vec<Listed>,
-) -> Result<Vec<VerifyCase<'static>>, ListError> {
+) -> Result<Vec<VerifyCase<'static>>, GeneratedError> {
     // Budgets and lints are left out, because they do not test whether the code is correct.
     let mut functional_checks = Vec::new();
     for check in &package.checks {
@@ -211,10 +178,9 @@ fn to_cases(
 
     let mut cases = Vec::new();
     for mutant in mutants {
-        let sources = mutate(reference, &mutant).map_err(|error| ListError::Diff {
-            mutant: mutant.name.clone(),
-            error,
-        })?;
+        let Some(sources) = mutate(reference, &mutant) else {
+            return Err(GeneratedError::Diff(mutant.name));
+        };
         cases.push(VerifyCase {
             location: format!("reference/{}/{}", package.exercise.id, mutant.name),
             sources,
@@ -251,7 +217,7 @@ fn find_reason(reasons: &BTreeMap<String, String>, name: &str) -> Option<String>
 }
 
 /// Asks cargo-mutants for the mutants of the reference, with their diffs.
-fn list(reference: &Sources, package: &Package) -> Result<Vec<Listed>, ListError> {
+fn list(reference: &Sources, package: &Package) -> io::Result<Vec<Listed>> {
     let folder = tempfile::tempdir()?;
     write_crate(folder.path(), reference, package)?;
 
@@ -264,7 +230,7 @@ fn list(reference: &Sources, package: &Package) -> Result<Vec<Listed>, ListError
 
     if !output.status.success() {
         let stderr = String::from_utf8_lossy(&output.stderr);
-        return Err(ListError::Failed(stderr.trim().to_owned()));
+        return Err(io::Error::other(stderr.trim()));
     }
     Ok(serde_json::from_slice(&output.stdout)?)
 }
@@ -290,12 +256,10 @@ fn write_crate(root: &Path, reference: &Sources, package: &Package) -> io::Resul
     Ok(())
 }
 
-/// Returns the reference with the diff of `mutant` applied.
-fn mutate(reference: &Sources, mutant: &Listed) -> Result<Sources, DiffError> {
+/// Returns the reference with the diff of `mutant` applied, if the diff fits.
+fn mutate(reference: &Sources, mutant: &Listed) -> Option<Sources> {
     let file = &mutant.file;
-    let Some(original) = reference.files.get(file) else {
-        return Err(DiffError::UnknownFile(file.to_owned()));
-    };
+    let original = reference.files.get(file)?;
 
     // Replace the header: it has the mutant's name in place of a file name, which may not parse.
     let hunks = match mutant.diff.find("@@") {
@@ -303,9 +267,9 @@ fn mutate(reference: &Sources, mutant: &Listed) -> Result<Sources, DiffError> {
         None => "",
     };
     let diff = format!("--- reference\n+++ mutant\n{hunks}");
-    let mutated = diffy::apply(original, &diffy::Patch::from_str(&diff)?)?;
+    let mutated = diffy::apply(original, &diffy::Patch::from_str(&diff).ok()?).ok()?;
 
     let mut sources = reference.clone();
     sources.files.insert(file.to_owned(), mutated);
-    Ok(sources)
+    Some(sources)
 }

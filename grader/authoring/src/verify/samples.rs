@@ -9,7 +9,6 @@ use serde::Deserialize;
 use super::Problem;
 use super::case::VerifyCase;
 use super::results::{self, Verdicts};
-use super::warnings::Warning;
 use crate::samples;
 use moulinette_course::Course;
 use moulinette_course::catalog::Package;
@@ -39,8 +38,6 @@ pub struct Expected {
     /// The kinds of findings, such as compiler warnings, that the sample must have. Other kinds
     /// must not occur. `None` allows any findings.
     findings: Option<BTreeSet<FindingKind>>,
-    /// The expected points in a course of version 2.0, which are ignored.
-    points: Option<toml::Value>,
     /// The expected verdicts, by check ID. The key `default` gives the verdict of all checks that
     /// are not listed.
     pub verdicts: BTreeMap<String, Verdict>,
@@ -278,27 +275,6 @@ fn choose_scope(expected: &Expected, wanted: &Verdicts) -> Scope {
 
     let selected = wanted.keys().filter(|id| scope.contains(id));
     Scope::Only(selected.cloned().collect())
-}
-
-/// Returns one warning if any samples of the exercise still have the key `points`.
-pub(super) fn warn_of_obsolete_points_key(
-    course: &Course,
-    exercise: &ExerciseId,
-) -> Option<Warning> {
-    let has_points = |sample: &Sample| {
-        let expected = sample.read_expected(course);
-        expected.is_ok_and(|expected| expected.points.is_some())
-    };
-    if !Sample::all(course, exercise).iter().any(has_points) {
-        return None;
-    }
-
-    let message = format!(
-        "the points of samples are no longer checked; remove `points` from {}/{exercise}/*/{}",
-        samples::FOLDER,
-        samples::EXPECTED
-    );
-    Some(Warning::new("samples", "points", message))
 }
 
 /// Returns a job for the command `verify` for each sample that is expected to pass everything. The

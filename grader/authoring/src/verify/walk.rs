@@ -22,7 +22,6 @@ use moulinette_engine::run::RunError;
 use moulinette_engine::run::result_cache::Key;
 use moulinette_host::scheduler::Stage;
 use moulinette_model::rules::CourseRules;
-use moulinette_model::run_results::RunResults;
 use moulinette_model::scope::Scope;
 
 mod comparison;
@@ -51,9 +50,9 @@ pub(super) async fn differences(
 
     let key = cache_key(grader, package, &files);
     if let Some(cache) = &grader.cache
-        && cache.get(key).is_some()
+        && let Some(messages) = cache.get_value(key)
     {
-        return Ok(Vec::new());
+        return Ok(messages);
     }
 
     let env = Arc::clone(&grader.env);
@@ -69,12 +68,7 @@ pub(super) async fn differences(
     if let Some(cache) = &grader.cache
         && messages.is_empty()
     {
-        // The cache can only store `RunResults`. Empty ones mean that no difference was found.
-        let sentinel = RunResults::Graded {
-            checks: Vec::new(),
-            findings: Vec::new(),
-        };
-        cache.insert(key, &sentinel);
+        cache.insert_value(key, &messages);
     }
     Ok(messages)
 }

@@ -13,7 +13,7 @@ use moulinette_model::verdict::Finding;
 use moulinette_submission::policy::Admitted;
 use moulinette_submission::policy::rules;
 use moulinette_submission::rewrite;
-use moulinette_submission::sources::{Sources, normalize};
+use moulinette_submission::sources::{Sources, relative_to};
 
 /// The compiler's lints that report unsafe code. The second lint covers `extern` blocks in editions
 /// before 2024.
@@ -97,12 +97,6 @@ impl Builder<'_> {
         }
         Some(submitted)
     }
-}
-
-/// Returns `path` relative to `folder`, or `None` if the path leads outside the folder.
-fn relative_to(folder: &Path, path: &str) -> Option<String> {
-    let relative = Path::new(path).strip_prefix(folder).ok()?;
-    normalize(relative.to_str()?)
 }
 
 /// Returns the finding for a crate that reads a file outside its folder.

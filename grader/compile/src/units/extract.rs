@@ -10,7 +10,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::macros::{Macros, is_call};
+use crate::macros::Macros;
 use moulinette_course::rust::source_edit::{Patch, patch};
 use moulinette_course::suite::extracted::{Position, TestItem, UnitTests};
 use moulinette_submission::cfg::Cfg;
@@ -224,11 +224,8 @@ fn included_paths(file: &str, text: &str) -> Vec<String> {
 ///
 /// Rust files that are read as data are left out: such a test inspects the student's code.
 fn included_path(tokens: &Tokens, at: usize, file: &str) -> Option<String> {
-    if !is_call(tokens, at) {
-        return None;
-    }
-    // The argument follows the name, `!` and `(`.
-    let Kind::Literal(argument) = tokens.kind(at + 3)? else {
+    let bracket = tokens.macro_arguments(at)?;
+    let Kind::Literal(argument) = tokens.kind(bracket + 1)? else {
         return None;
     };
 

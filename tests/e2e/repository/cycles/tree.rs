@@ -183,7 +183,7 @@ fn parse(file: &str, read_file: ReadFile) -> Option<Vec<Item>> {
 }
 
 /// Returns the value of `attribute`, if it is a `#[path]`.
-fn path_in(attribute: &syn::Attribute) -> Option<String> {
+fn path_in(attribute: &Attribute) -> Option<String> {
     let pair = attribute.meta.require_name_value().ok()?;
     let syn::Expr::Lit(value) = &pair.value else {
         return None;

@@ -78,11 +78,7 @@ pub(super) fn course_with_samples() -> Example {
     course.write("course/templates/lists", &[("src/lib.rs", wrong)]);
 
     for (name, source, expected) in [
-        (
-            "perfect",
-            right,
-            "points = { min = 100, max = 100 }\n[verdicts]",
-        ),
+        ("perfect", right, "[verdicts]"),
         ("half-finished", wrong, "verdicts.'spec/more' = 'failed'"),
         (
             "does-not-compile",
@@ -116,11 +112,7 @@ fn edits_of_the_rubrics_leave_the_course_valid() {
     };
 
     let voided = format!("{RUBRIC}[void]\n'spec/more' = 'Unfair.'");
-    verify_with(
-        "lists.toml",
-        &voided,
-        &["lazy-work/full-marks", "samples/points"],
-    );
+    verify_with("lists.toml", &voided, &["lazy-work/full-marks"]);
 
     let reweighted = format!(
         "critical = ['spec/more']\ncritical_cap = 5\n{RUBRIC}cap = 40\nweights.'spec/zero' = 3\n\
