@@ -10,7 +10,7 @@ use super::shrinker::Origin;
 use super::{Property, PropertyRunner, Verdict};
 use crate::wire::StepUse;
 
-/// The number of scripts in one request to the runner. Batching saves context switches; larger
+/// The most scripts in one request to the runner. Batching saves context switches; larger
 /// batches gain little.
 pub(super) const BATCH: usize = 32;
 
@@ -60,10 +60,12 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         // The responses to a script may vary between runs, so a batch holds consecutive copies of
         // each script.
         let runs_per_script = self.runs_per_script as usize;
-        let cases_per_batch = BATCH.div_ceil(runs_per_script);
+        let max_cases_per_batch = BATCH.div_ceil(runs_per_script);
 
         let mut passed_cases = 0;
         while passed_cases < origin.cases {
+            // Batches grow from one script, because unfinished code fails on the first script.
+            let cases_per_batch = max_cases_per_batch.min(passed_cases as usize + 1);
             let remaining_cases = (origin.cases - passed_cases) as usize;
             let mut batch = Vec::new();
             for _ in 0..cases_per_batch.min(remaining_cases) {
