@@ -12,7 +12,7 @@ use std::collections::BTreeMap;
 
 use nix::libc;
 use seccompiler::{
-    BackendError, BpfProgram, SeccompAction, SeccompFilter, SeccompRule, TargetArch,
+    BackendError, BpfProgram, SeccompAction, SeccompFilter, SeccompRule, TargetArch, sock_filter,
 };
 
 use super::error::{ChildError, Result};
@@ -21,6 +21,14 @@ use crate::{Network, Profile};
 
 mod arguments;
 mod calls;
+
+/// An instruction that loads the first argument of a call, at offset 16 of `seccomp_data`.
+const LOAD_FIRST_ARGUMENT: sock_filter = sock_filter {
+    code: (libc::BPF_LD | libc::BPF_W | libc::BPF_ABS) as u16,
+    jt: 0,
+    jf: 0,
+    k: 16,
+};
 
 /// Rules by system call number. A call with an empty list matches whatever its arguments are.
 type Rules = BTreeMap<i64, Vec<SeccompRule>>;
@@ -80,7 +88,12 @@ pub(super) fn restrict(rights: Rights) -> Result<()> {
 }
 
 fn install(filter: SeccompFilter) -> Result<()> {
-    let program = BpfProgram::try_from(filter)?;
+    let mut program = BpfProgram::try_from(filter)?;
+
+    // Linux interprets a new filter for every call number to fill a cache, which costs a short job
+    // more than the cache saves. Reading an argument ends that work, and changes no decision.
+    program.insert(0, LOAD_FIRST_ARGUMENT);
+
     seccompiler::apply_filter(&program)?;
     Ok(())
 }
