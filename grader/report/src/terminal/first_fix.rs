@@ -149,7 +149,9 @@ fn further_problems(exercise: &ExerciseScore, failures: &[Failure<'_>]) -> Vec<S
         let decided = failures.iter().filter(|failure| !failure.is_inconclusive());
         ("other-failures", decided.count())
     } else {
-        ("other-findings", exercise.findings.len())
+        let findings = exercise.findings.iter();
+        let penalised = findings.filter(|it| view::costs_points(exercise, it));
+        ("other-findings", penalised.count())
     };
 
     let mut remarks = Vec::new();

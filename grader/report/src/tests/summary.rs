@@ -207,6 +207,23 @@ fn explain_starts_with_the_critical_failure() {
 }
 
 #[test]
+fn summary_counts_only_findings_that_cost_points() {
+    let mut card = student();
+    card.exercises.truncate(1);
+    let exercise = &mut card.exercises[0];
+    exercise
+        .checks
+        .retain(|check| check.verdict == Verdict::Passed);
+    exercise.findings.extend_from_within(..);
+    let text = crate::terminal::render(&card, &Options::default());
+    assert!(text.contains("other finding"), "{text}");
+
+    card.exercises[0].penalties.clear();
+    let text = crate::terminal::render(&card, &Options::default());
+    assert!(!text.contains("other finding"), "{text}");
+}
+
+#[test]
 fn explain_counts_most_undocumented_items() {
     let mut card = student();
     let findings = &mut card.exercises[0].findings;
