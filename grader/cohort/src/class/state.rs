@@ -262,6 +262,15 @@ impl Settings {
         self.verdict_rules.get(id).cloned().unwrap_or_default()
     }
 
+    /// Returns the name and the digest of both parts of [`Self::grader`].
+    pub(crate) fn grader_parts(&self) -> [(&'static str, &str); 2] {
+        let (engine, kit) = self.grader.split_once('-').unwrap_or((&self.grader, ""));
+        [
+            ("version of moulinette", engine),
+            ("build of the course's crates", kit),
+        ]
+    }
+
     /// Returns the name of the first setting that differs from `other`, for a message, or `None` if
     /// all settings are equal. The values of seeds are left out, since a seed may be secret.
     pub fn difference(&self, other: &Self) -> Option<String> {
@@ -282,12 +291,31 @@ impl Settings {
                 self.toolchain, other.toolchain
             ));
         }
-        if self.grader != other.grader {
-            return Some("the version of moulinette".to_owned());
+        for (own, other) in self.grader_parts().into_iter().zip(other.grader_parts()) {
+            if own != other {
+                return Some(format!("the {}", own.0));
+            }
         }
         if self.verdict_rules != other.verdict_rules {
             return Some("a budget's limit or a weight of 0".to_owned());
         }
         None
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::Settings;
+
+    #[test]
+    fn other_crates_are_no_other_version_of_moulinette() {
+        let settings = |grader: &str| Settings {
+            grader: grader.to_owned(),
+            ..Settings::default()
+        };
+        let difference = |grader| settings("a-b").difference(&settings(grader)).unwrap();
+
+        assert_eq!(difference("a-c"), "the build of the course's crates");
+        assert_eq!(difference("c-d"), "the version of moulinette");
     }
 }

@@ -21,7 +21,9 @@ pub(super) fn of_class(state: &ClassState) -> Values {
         format!("{:?}", state.language),
     );
     values.insert("compiler".to_owned(), settings.toolchain.clone());
-    values.insert("version of moulinette".to_owned(), settings.grader.clone());
+    for (name, digest) in settings.grader_parts() {
+        values.insert(name.to_owned(), digest.to_owned());
+    }
     if state.requires_completions {
         values.insert("marks without a completion".to_owned(), "final".to_owned());
     }
