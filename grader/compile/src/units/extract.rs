@@ -149,12 +149,17 @@ fn copy_item(item: &Item, module: &Module, sources: &Sources, modules: &[Module]
     }
 }
 
-/// Returns the insertions that give each `mod name;` in `file` an explicit path.
+/// Returns the insertions that give each `mod name;` in `file` an explicit path, unless the module
+/// is a file of the solution.
 fn path_attributes(modules: &[Module], file: &str) -> Vec<Patch> {
+    let is_solution = |path: &String| modules.iter().any(|it| !it.is_test && it.file == *path);
+
     let mut insertions = Vec::new();
     for module in modules.iter().filter(|module| module.file == file) {
         for item in &module.items {
-            if let Some(module_file) = &item.file {
+            if let Some(module_file) = &item.file
+                && !is_solution(module_file)
+            {
                 let start = item.bytes.start;
                 insertions.push((start..start, format!("#[path = \"$crate/{module_file}\"] ")));
             }

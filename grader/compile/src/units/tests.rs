@@ -45,6 +45,24 @@ fn merged(reference: &str, submitted: &str, keep_helpers: bool) -> Merged {
 }
 
 #[test]
+fn every_declaration_of_a_shared_helper_leads_to_the_courses_copy() {
+    let declaration = "#[path = \"helper.rs\"] mod helper;";
+    let tests = extracted(&[
+        ("src/lib.rs", "#[cfg(test)] mod a; #[cfg(test)] mod b;"),
+        ("src/a.rs", declaration),
+        ("src/b.rs", declaration),
+        ("src/helper.rs", ""),
+    ]);
+
+    for file in ["src/a.rs", "src/b.rs"] {
+        assert!(
+            tests.modules[file].contains("$crate/src/helper.rs"),
+            "{file}"
+        );
+    }
+}
+
+#[test]
 fn extraction_takes_test_items_and_no_solution() {
     let tests = extracted(&[
         (

@@ -306,11 +306,6 @@ impl<'a> Reader<'a> {
             item.visibility.is_empty() && self.test_names.contains(declaration.name());
         item.is_test |= disables_itself || is_private_test_module;
 
-        let has_own_file = submodule.opening_brace.is_none();
-        if has_own_file {
-            item.file = Some(submodule.file.clone());
-        }
-
         submodule.public_prefix.clone_from(&parent.public_prefix);
         if item.visibility == "pub" {
             let name = &self.files[&parent.file][item.name_bytes.clone()];
@@ -346,8 +341,8 @@ impl<'a> Reader<'a> {
     }
 
     /// Opens the file of the submodule that `declaration`, a `mod name;` in `parent`, declares.
-    /// Returns `None` if the file was opened before or does not exist. In the second case, the
-    /// file's possible paths are recorded in `item`, the description of the declaration.
+    /// Returns `None` if the file was opened before or does not exist. Records the file, or else
+    /// its possible paths, in `item`.
     fn open_file(
         &mut self,
         parent: &Pending,
@@ -362,6 +357,7 @@ impl<'a> Reader<'a> {
         let mut missing_files = Vec::new();
         for candidate in parent.folders.files_of(name, path_attribute.as_deref()) {
             if self.files.contains_key(&candidate.path) {
+                item.file = Some(candidate.path.clone());
                 return self.open(join(&parent.path, name), candidate);
             }
             // No uploaded file may go outside the Cargo package.
