@@ -1,4 +1,4 @@
-//! Separates the code in the `src/` of a reference or a starter from its unit tests.
+//! Separates the code of a reference or a starter from its unit tests.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -8,7 +8,7 @@ use moulinette_course::suite::Suite;
 use moulinette_model::ids::ExerciseId;
 use moulinette_submission::modules;
 
-/// The Rust files in the `src/` of one crate of the course. Paths are relative to the crate.
+/// The [sources](Suite::is_source) of one crate of the course. Paths are relative to the crate.
 #[derive(Debug, Default)]
 pub struct CrateCode {
     /// The text of each file without its unit tests. A file that has only tests is left out.
@@ -20,7 +20,7 @@ pub struct CrateCode {
 }
 
 impl CrateCode {
-    /// Reads the Rust files in `src/` of the crate in the course's `folder`, such as
+    /// Reads the sources of the crate in the course's `folder`, such as
     /// `reference/ex00`, and separates the ordinary code from the unit tests. `suite` gives the
     /// crate's targets and features.
     pub fn read(course: &Course, folder: &str, suite: &Suite) -> Self {
@@ -28,7 +28,7 @@ impl CrateCode {
     }
 
     fn split(mut texts: BTreeMap<String, String>, suite: &Suite) -> Self {
-        texts.retain(|path, _| path.starts_with("src/") && path.ends_with(".rs"));
+        texts.retain(|path, _| suite.is_source(path));
 
         let cfg = suite.cfg();
 
@@ -66,7 +66,7 @@ impl CrateCode {
         split
     }
 
-    /// Reads the code of the exercise `id`'s solution: its `src/`, and its work in test code.
+    /// Reads the code of the exercise `id`'s solution: its sources, and its work in test code.
     pub fn of_solution(course: &Course, id: &ExerciseId, suite: &Suite) -> Self {
         let work = &suite.test_work;
         let mut texts = course.texts(&format!("reference/{id}"));

@@ -18,6 +18,9 @@ use moulinette_submission::tokens::{Tokens, with_lexer};
 /// The folders whose code is usually no part of a library or a program.
 const OTHER_TARGETS: [&str; 3] = ["benches/", "examples/", "tests/"];
 
+/// The errors for an import, a path or an `extern crate` that cannot be resolved.
+pub(crate) const UNRESOLVED: [&str; 3] = ["E0432", "E0433", "E0463"];
+
 /// Returns the general crates that `admitted` needs besides the exercise's `own` crates, on the
 /// target `triple`.
 pub(crate) fn choose(
@@ -38,6 +41,10 @@ pub(crate) fn choose(
 ///
 /// A macro can hide the use of a crate, as in `#[serde(with = "hex")]`. A crate therefore also
 /// counts as used if the `errors` of an earlier build quote its name.
+///
+/// Only a download shows the name of a package's library, such as `math` for `libmath`. So if the
+/// errors miss a crate that no dependency is named after, any package of the student's choice may
+/// be that crate.
 pub fn used_dependencies<'a>(
     admitted: &'a Admitted,
     triple: &str,
@@ -45,6 +52,14 @@ pub fn used_dependencies<'a>(
 ) -> Vec<ActiveDependency<'a>> {
     let options = &admitted.exercise().cargo.cfg;
     let mut listed = admitted.manifest().dependencies(triple, options);
+
+    // Most of the student's test code is never compiled, so only an error shows a need.
+    for dependency in admitted.manifest().dev_dependencies() {
+        let mut unresolved = errors.iter().filter_map(unresolved_crate);
+        if unresolved.any(|name| may_be_imported_as(&dependency.name, name)) {
+            listed.push(dependency);
+        }
+    }
     if listed.is_empty() {
         return listed;
     }
@@ -63,8 +78,27 @@ pub fn used_dependencies<'a>(
         used.extend(quoted.flat_map(words).map(str::to_owned));
     }
 
-    listed.retain(|it| used.iter().any(|name| may_be_imported_as(&it.name, name)));
+    let is_listed = |name| listed.iter().any(|it| may_be_imported_as(&it.name, name));
+    let misses_unlisted_name = !errors.iter().filter_map(unresolved_crate).all(is_listed);
+
+    listed.retain(|dependency| {
+        let mut offered = admitted.exercise().general_crates.iter();
+        let is_general = offered.any(|it| !it.is_extra && it.is_version_of(&dependency.package));
+        let is_named = used
+            .iter()
+            .any(|name| may_be_imported_as(&dependency.name, name));
+        is_named || (misses_unlisted_name && !is_general)
+    });
     listed
+}
+
+/// Returns the name that `error` cannot resolve, if a crate may have that name.
+pub fn unresolved_crate(error: &CompileError) -> Option<&str> {
+    let [_, name, _] = Vec::from_iter(error.message.split('`'))[..] else {
+        return None;
+    };
+    let may_be_crate = name.starts_with(char::is_lowercase) && !name.contains("::");
+    (may_be_crate && UNRESOLVED.contains(&error.code.as_str())).then_some(name)
 }
 
 /// Returns the crate among `offered` that serves `dependency` best, unless one of the exercise's
@@ -80,7 +114,13 @@ fn find<'g>(
 
     let package = &dependency.package;
     let versions = offered.iter().filter(|it| it.is_version_of(package));
-    let best = versions.max_by_key(|general| rank(general.series))?;
+    let best = versions.max_by_key(|general| {
+        let features = dependency.features.iter();
+        let enabled = features
+            .filter(|it| general.features.contains(**it))
+            .count();
+        (rank(general.series), enabled, !general.is_extra)
+    })?;
 
     let serves_as_well = |library: &Library| {
         let series = Series::of(&library.version);

@@ -66,6 +66,9 @@ pub struct Suite {
     pub files: BTreeMap<String, Vec<u8>>,
     /// The paths in `files` that students must not see.
     pub secret: BTreeSet<String>,
+    /// The module files of the reference's library and programs. See [`Self::is_source`].
+    #[serde(skip)]
+    pub modules: BTreeSet<String>,
     /// The paths of the reference's files that students get only if the tests are observed to use
     /// them. Until the tests are listed, `files` has all these files.
     #[serde(skip)]
@@ -179,7 +182,8 @@ impl Suite {
         crates.work = crates.find_test_work(&suite);
         suite.set_test_work(&crates.work, exercise);
         suite.optional_fields = exercise.tests.optional_fields;
-        suite.undecided = crates.undecided(&suite.targets);
+        suite.modules = crates.find_modules(&suite);
+        suite.undecided = &crates.undecided(&suite.targets) - &suite.modules;
         suite.in_secret_folders = suite.undecided.clone();
         suite
             .in_secret_folders
@@ -279,6 +283,12 @@ impl Suite {
             let copies = &mut listed.unit_tests.included;
             copies.retain(|path, _| !private.contains(path));
         }
+    }
+
+    /// Returns whether the file at `path` is code of the library or of a program: a module that is
+    /// reached from their root files, or any Rust file in `src/`.
+    pub fn is_source(&self, path: &str) -> bool {
+        self.modules.contains(path) || (path.starts_with("src/") && path.ends_with(".rs"))
     }
 
     /// Returns whether the reference's tests must be run and observed, to learn which of its files

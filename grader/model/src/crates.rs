@@ -32,6 +32,11 @@ pub struct GeneralCrate {
 }
 
 impl GeneralCrate {
+    /// Returns whether cargo takes this crate and `other` for the same crate.
+    pub fn has_series_of(&self, other: &Self) -> bool {
+        self.is_version_of(&other.package) && self.series == other.series
+    }
+
     /// Returns whether this is a version of `package`. `-` and `_` count as equal.
     pub fn is_version_of(&self, package: &str) -> bool {
         self.package.replace('-', "_") == package.replace('-', "_")

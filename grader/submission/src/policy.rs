@@ -121,7 +121,7 @@ impl Admitted {
 pub fn scan(mut sources: Sources, exercise: &Exercise) -> Admission {
     sources.complete(exercise);
 
-    let manifest = StudentManifest::read(&sources);
+    let mut manifest = StudentManifest::read(&sources);
     if manifest.is_proc_macro() {
         let line = manifest.line(&["lib", "proc-macro"]);
         let subject = "`proc-macro = true`".into();
@@ -156,6 +156,8 @@ pub fn scan(mut sources: Sources, exercise: &Exercise) -> Admission {
         }
     }
 
+    link_manifests(&mut manifest, &mut earlier, &exercise.cargo.cfg);
+
     Admission::Admitted(Admitted {
         earlier,
         sources: Box::new(sources),
@@ -163,6 +165,22 @@ pub fn scan(mut sources: Sources, exercise: &Exercise) -> Admission {
         targets: Box::new(targets),
         exercise: Box::new(exercise.clone()),
     })
+}
+
+/// Applies the dependencies between the student's crates: the crate with this `manifest`, and the
+/// `earlier` crates. `options` are the `--cfg` options of the build.
+fn link_manifests(manifest: &mut StudentManifest, earlier: &mut [Admitted], options: &[String]) {
+    // Each round passes features on to one more level of dependencies.
+    for _round in 0..earlier.len() {
+        for used in 0..earlier.len() {
+            manifest.link(&mut earlier[used].manifest, options);
+            for user in 0..earlier.len() {
+                if let Ok([user, used]) = earlier.get_disjoint_mut([user, used]) {
+                    user.manifest.link(&mut used.manifest, options);
+                }
+            }
+        }
+    }
 }
 
 /// Returns a note on a crate `root` other than the exercise's entry file, unless that root declares

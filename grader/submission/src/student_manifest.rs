@@ -3,6 +3,7 @@
 //! A manifest with a syntax error or an invalid value fails the build, as it does under cargo. If
 //! the manifest is missing, the build uses the course's settings.
 
+use std::collections::BTreeMap;
 use std::ops::Range;
 
 use toml::de::{DeTable, DeValue};
@@ -33,6 +34,8 @@ const MAX_REASON: usize = 200;
 pub struct StudentManifest {
     text: String,
     parsed: Option<CargoManifest>,
+    /// The library names of the student's other crates, by the key of the dependency.
+    library_names: BTreeMap<String, String>,
     /// The error that fails the build, if the manifest is invalid.
     pub error: Option<CompileError>,
 }
@@ -49,6 +52,7 @@ impl StudentManifest {
                 return Self {
                     error: Some(report_invalid(&text, &error)),
                     parsed: None,
+                    library_names: BTreeMap::new(),
                     text,
                 };
             }
@@ -61,6 +65,7 @@ impl StudentManifest {
         Self {
             text,
             parsed: Some(parsed),
+            library_names: BTreeMap::new(),
             error: None,
         }
     }

@@ -48,7 +48,8 @@ impl Differences {
 
         // The starter may have unit tests in a module that it does not declare yet.
         let mut sources = template.clone();
-        sources.retain(|path, _| path.starts_with("src/"));
+        let test_roots = solution.test_roots();
+        sources.retain(|path, _| !is_test_file(path) && !test_roots.contains(path));
         let shows_unit_tests = !shown.tests.is_empty() || has_test_functions(&sources);
 
         Self {
@@ -170,10 +171,7 @@ pub(super) fn test_code(solution: &Crate, files: &Files) -> String {
     for (path, text) in rust_texts(files) {
         if path.starts_with("tests/") {
             code += &text;
-            continue;
-        }
-
-        if path.starts_with("src/") {
+        } else {
             code += &example_lines(&text);
         }
     }

@@ -127,14 +127,6 @@ pub enum CrateError {
     /// The solution has no target that can be graded.
     #[error("it has neither a Rust library nor a program")]
     NoTarget,
-    /// The solution's root file is outside `src/`.
-    #[error(
-        "its root file `{entry}` is not below `src/`, which is a limit of the grader; move it there"
-    )]
-    EntryOutsideSources {
-        /// The path of the root file in the crate.
-        entry: String,
-    },
     /// The path of a dependency leads nowhere.
     #[error("its dependency `{}` does not exist", path.display())]
     MissingDependency {

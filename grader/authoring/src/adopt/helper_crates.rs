@@ -57,6 +57,12 @@ impl Helpers {
             .is_ok_and(|dir| self.withheld.contains(&dir))
     }
 
+    /// Returns whether `path` leads to a solution that adoption has paired with a starter.
+    pub(super) fn is_paired(&self, path: &Path) -> bool {
+        path.canonicalize()
+            .is_ok_and(|dir| self.substitutes.contains_key(&dir))
+    }
+
     /// Returns the exercise whose starter or solution is in the folder `dir`.
     pub(super) fn exercise_at(&self, dir: &Path) -> Option<&ExerciseId> {
         self.exercises

@@ -326,7 +326,7 @@ fn remove_private_dependencies(
 }
 
 /// Makes `reference` depend on the starter's copy of each path crate that both crates have, since
-/// students get that copy. Returns the names of the copies that are no exercises, although their
+/// students get that copy. Returns the names of the copies that adoption was not given, and whose
 /// sources differ from the solution's.
 fn use_path_crates_of_starter(
     reference: &mut CrateCopy<'_>,
@@ -350,9 +350,7 @@ fn use_path_crates_of_starter(
         if let (Some(old), Some(new)) = (old.path(), new.path())
             && old != new
             && sources(old) != sources(new)
-            && Path::new(new)
-                .canonicalize()
-                .is_ok_and(|it| helpers.exercise_at(&it).is_none())
+            && !helpers.is_paired(Path::new(old))
         {
             differing.push(name.to_owned());
         }

@@ -106,11 +106,11 @@ fn find_needed(inputs: &Inputs<'_>, candidates: &Candidates, pairs: &[Pair]) -> 
 }
 
 /// Returns the folders of the path dev-dependencies of `solution` that the graded tests may use. A
-/// dependency that neither `src/` nor `tests/` names is left out, as it serves only examples or
-/// benchmarks. With `--tests`, other tests are graded, so all are returned.
+/// dependency that only examples or benchmarks name is left out.
+/// With `--tests`, other tests are graded, so all are returned.
 fn dependencies_of_tests(solution: &Crate, inputs: &Inputs<'_>) -> BTreeSet<PathBuf> {
     let mut texts = rust_texts(&solution.files().unwrap_or_default());
-    texts.retain(|path, _| path.starts_with("src/") || path.starts_with("tests/"));
+    texts.retain(|path, _| !path.starts_with("examples/") && !path.starts_with("benches/"));
     let names: BTreeSet<&str> = texts.values().flat_map(|text| words(text)).collect();
 
     solution.path_dependencies_if(|dependency| {

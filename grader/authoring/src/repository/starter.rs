@@ -127,7 +127,7 @@ pub(super) fn test_merges(course: &Course, package: &Package) -> BTreeMap<String
     // Each pair is a file, and whether it holds nothing but tests. A later pair wins.
     let starter = course.texts(&format!("templates/{id}"));
     let mut sources = Vec::from_iter(starter.keys().map(|path| (path, false)));
-    sources.retain(|(path, _)| path.starts_with("src/") && path.ends_with(".rs"));
+    sources.retain(|(path, _)| suite.is_source(path));
     sources.extend(suite.work_files.iter().map(|path| (path, false)));
     for listed in &suite.listing.programs {
         let tests = &listed.unit_tests;

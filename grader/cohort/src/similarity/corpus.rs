@@ -46,8 +46,9 @@ impl Corpus {
     /// which comparisons ignore. A `Document` holds the text of each file by its path.
     fn new(course: &Course, exercise: &ExerciseId, parent: &Path) -> Result<Self, SimilarityError> {
         let package = Package::unlisted(course, exercise);
+        let suite = package.map(|it| it.suite).unwrap_or_default();
         let mut corpus = Self {
-            work: package.map(|it| it.suite.test_work).unwrap_or_default(),
+            work: suite.test_work.clone(),
             exercise: exercise.clone(),
             folder: parent.join(exercise.as_str()),
             authors: Vec::new(),
@@ -65,7 +66,7 @@ impl Corpus {
                 let tests = file.tests.clone().unwrap_or_default();
                 starter.insert(format!("graded/{path}"), tests);
                 reference.insert(path, file.code.clone());
-            } else if path.starts_with("src/") {
+            } else if suite.is_source(&path) {
                 reference.insert(path, text);
             } else if path.starts_with("tests/") && path.ends_with(".rs") {
                 starter.insert(path, text);

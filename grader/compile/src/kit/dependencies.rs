@@ -56,14 +56,25 @@ pub(super) fn general<'c>(
     let general = course.manifest_in(GENERAL_FOLDER);
     let extra = course.manifest_in(&extra_folder(&exercise.id));
 
+    let crates = Vec::from_iter(crates);
     let mut manifest = Manifest::default();
-    for offered in crates {
+    for offered in &crates {
+        // Cargo refuses two names for one crate. The extra crate has the features of both.
+        let is_extended = crates
+            .iter()
+            .any(|it| it.is_extra && it.has_series_of(offered));
+        if is_extended && !offered.is_extra {
+            continue;
+        }
+
         let source = if offered.is_extra { &extra } else { &general };
         let listed = source.dependencies_of(DependencyKind::Normal);
         if let Some(dependency) = listed.iter().find(|it| it.name == offered.key) {
             // Cargo would not build an optional crate.
             let mut entry = dependency.to_table();
             entry.remove("optional");
+            let features = Vec::from_iter(offered.features.iter().cloned());
+            entry.insert("features".to_owned(), features.into());
             manifest
                 .section("dependencies")
                 .insert(offered.key.clone(), entry.into());

@@ -138,6 +138,15 @@ impl Library {
         general.is_version_of(&self.package) && general.series == Series::of(&self.version)
     }
 
+    /// Returns whether this build has the version and the features that `dependency` asks for. The
+    /// course's path crates serve any dependency of their name.
+    pub fn serves(&self, dependency: &ActiveDependency<'_>) -> bool {
+        let wanted = dependency.entry.try_req().ok();
+        let has_version = wanted.is_none_or(|it| Series::of(&self.version).is_compatible(it));
+        let is_as_asked = has_version && self.missing_features(dependency).is_empty();
+        self.package == dependency.package && (self.has_own_source || is_as_asked)
+    }
+
     /// Returns the features that `dependency` asks for and this build lacks, `default` included.
     pub(crate) fn missing_features<'d>(&self, dependency: &ActiveDependency<'d>) -> Vec<&'d str> {
         let mut features = Vec::from_iter(dependency.features.iter().copied());

@@ -9,6 +9,7 @@ use std::collections::BTreeSet;
 
 use super::manifest_settings::find_prebuilt;
 use crate::diagnostics::Message;
+use crate::general_crates::UNRESOLVED;
 use crate::kit::{ExerciseKit, Library};
 use moulinette_course::manifest::BUILD_SCRIPT;
 use moulinette_model::crates::{Series, may_be_imported_as};
@@ -20,9 +21,6 @@ use moulinette_submission::student_manifest::{ActiveDependency, FILE};
 
 /// Maximum length of a message, in characters.
 const MAX_MESSAGE: usize = 600;
-
-/// The errors for an import, a path or an `extern crate` that cannot be resolved.
-const UNRESOLVED: [&str; 3] = ["E0432", "E0433", "E0463"];
 
 /// Returns the `shown` compile errors of a submission, with explanations inserted where an error
 /// results from a difference between the grader and cargo. Such a *cause* is, for example, a build

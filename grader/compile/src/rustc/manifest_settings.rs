@@ -35,13 +35,11 @@ impl Builder<'_> {
             // The users of a path crate may have turned off its default features.
             let mut features = manifest.features();
             if let Some(rebuilt) = &self.kit.subject {
-                features.retain(|name| {
-                    !rebuilt
-                        .library
-                        .disabled_features
-                        .iter()
-                        .any(|it| it == name)
-                });
+                let disabled = &rebuilt.library.disabled_features;
+                let is_disabled = |name: &str| disabled.iter().any(|it| it == name);
+                if is_disabled("default") {
+                    features.retain(|name| !is_disabled(name));
+                }
             }
             features
         } else {
@@ -121,7 +119,15 @@ impl Builder<'_> {
         }
 
         // Add the crates that the manifest lists, each under the name that it has there.
-        for dependency in manifest.dependencies(self.toolchain.host(), &self.suite.cargo.cfg) {
+        let listed = manifest.dependencies(self.toolchain.host(), &self.suite.cargo.cfg);
+        libraries.extend(self.find_libraries(listed));
+        libraries
+    }
+
+    /// Returns the prebuilt crates for a submission's `dependencies`, under their import names.
+    pub(super) fn find_libraries(&self, dependencies: Vec<ActiveDependency<'_>>) -> Vec<Library> {
+        let mut libraries = Vec::new();
+        for dependency in dependencies {
             if let Some(library) = find_prebuilt(&dependency, self.kit) {
                 // Unless the manifest renames a crate, the name of its library counts.
                 let is_renamed = dependency.name != library.package;

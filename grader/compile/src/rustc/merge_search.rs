@@ -182,8 +182,9 @@ impl MergeSearch<'_> {
             return error;
         }
 
-        let text =
-            format!("a `#![cfg]` attribute in `{entry}` removes the whole crate, with its tests");
+        let text = format!(
+            "a `#![cfg]` attribute in `{entry}` removes the whole crate, with its tests; code for another target, or behind a feature that is off, cannot be graded"
+        );
         self.builder.checks_error(&text, Vec::new())
     }
 

@@ -354,7 +354,7 @@ pub(crate) fn is_test_data(admitted: &Admitted, path: &str) -> bool {
 
 /// Returns the contents of the files that the tests of the submission `admitted` see, by path.
 ///
-/// These are the course's files, `given`, overlaid with the submission's files in `src/` and with
+/// These are the course's files, `given`, overlaid with the submission's code, its `src/` and
 /// the submitted versions of the files in the setting `tests.own_files`. The course's test data,
 /// such as the paths in `tests.data`, is never overlaid.
 pub fn test_files<'a>(
@@ -365,7 +365,8 @@ pub fn test_files<'a>(
 
     let sources = admitted.sources();
     for (path, text) in &sources.files {
-        if path.starts_with("src/") {
+        let is_from_course = files.contains_key(path.as_str()) || is_test_data(admitted, path);
+        if path.starts_with("src/") || !is_from_course {
             files.insert(path, text.as_bytes());
         }
     }

@@ -198,7 +198,9 @@ impl Builder<'_> {
         // Link the prebuilt dev-dependencies, and nothing more from the submission. A name can
         // stand for only one version of a crate.
         let imported = self.importable_libraries(admitted.manifest());
-        let mut dev = self.kit.dev.clone();
+        let mut dev = self.find_libraries(admitted.manifest().dev_dependencies());
+        dev.retain(|library| imported.iter().all(|it| it.name != library.name));
+        dev.extend(self.kit.dev.clone());
         dev.retain(|library| {
             let mut namesakes = imported.iter().filter(|it| it.name == library.name);
             !namesakes.any(|it| it.package == library.package)

@@ -68,7 +68,9 @@ impl Builder<'_> {
             flag("--out-dir=", &self.out()),
             root.join(&merged.entry).into(),
         ]);
-        self.link_crates(&mut job, crates, &[&self.kit.allowed, &self.kit.dev]);
+        let mut own = self.find_libraries(admitted.manifest().dev_dependencies());
+        own.extend(self.importable_libraries(admitted.manifest()));
+        self.link_crates(&mut job, crates, &[&own, &self.kit.allowed, &self.kit.dev]);
 
         let files_read = RefCell::new(Vec::new());
         let compile = || {

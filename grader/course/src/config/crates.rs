@@ -93,14 +93,17 @@ pub(crate) fn general_for(
             .is_none_or(|ids| ids.contains(&id))
     });
 
-    // A crate that the course has adopted since is no longer extra.
-    let mut extra = read(course, &extra_manifest)?;
-    extra.retain(|it| {
-        !offered
-            .iter()
-            .any(|general| general.is_version_of(&it.package))
-    });
-    offered.extend(extra);
+    for mut extra in read(course, &extra_manifest)? {
+        // An extra crate may add features to a general crate. Otherwise the course has adopted the
+        // crate since, which is then no longer extra.
+        if let Some(general) = offered.iter().find(|it| it.has_series_of(&extra)) {
+            if extra.features.is_subset(&general.features) {
+                continue;
+            }
+            extra.features.extend(general.features.clone());
+        }
+        offered.push(extra);
+    }
 
     offered.retain(|general| !exercise.excludes_crate(&general.package));
     Ok(offered)

@@ -63,8 +63,7 @@ pub fn exercise(
     })
 }
 
-/// Requires `entry`, the crate's root file, to be a Rust file below `src/`, with a path that cannot
-/// lead elsewhere.
+/// Requires `entry`, the crate's root file, to be a Rust file whose path cannot leave the crate.
 fn validate_entry(entry: &str, source: &mut Source<'_>) {
     source.require_line("entry", entry);
 
@@ -72,11 +71,11 @@ fn validate_entry(entry: &str, source: &mut Source<'_>) {
         && entry
             .split('/')
             .all(|part| !matches!(part, "" | "." | ".."));
-    let is_valid = is_plain_path && entry.starts_with("src/") && entry.ends_with(".rs");
+    let is_valid = is_plain_path && entry.ends_with(".rs");
     if !is_valid {
         source.report(
             "entry",
-            format!("`{entry}` is not a Rust file below `src/`"),
+            format!("`{entry}` is not a Rust file inside the crate"),
             "write a path such as `src/lib.rs`",
         );
     }

@@ -237,7 +237,7 @@ fn exercise_errors_name_their_line() {
             ("ex07", "ex08", "folder name"),
             ("ex07", "7 up", "invalid exercise ID"),
             ("Tracing", "", "one line"),
-            ("src/lib", "src/../lib", "below `src/`"),
+            ("src/lib", "src/../lib", "inside the crate"),
             ("tokio", "serde-json", "did you mean `serde_json`"),
             ("tokio", "serde", "duplicate"),
             ("loopback", "internet", "`loopback`"),

@@ -121,6 +121,12 @@ impl CargoManifest {
         features
     }
 
+    /// Makes `feature` a default feature.
+    pub fn enable(&mut self, feature: &str) {
+        let defaults = self.fields.features.entry("default".to_owned());
+        defaults.or_default().push(feature.to_owned());
+    }
+
     /// Returns the Cargo feature `default` and everything that it enables, directly or indirectly:
     /// other features, optional dependencies (`dep:x`) and features of dependencies (`x/y`).
     pub fn enabled_by_default(&self) -> BTreeSet<&str> {

@@ -4,11 +4,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::file_use::{FileUse, is_kept_by_test_crate};
-use super::test_work::{Roots, TestWork};
+use super::test_work::{Roots, TestWork, rust_texts};
 use super::{CrateFiles, SPEC, Suite, Target, TargetKind, undecided};
 use crate::diagnostic::Diagnostic;
 use crate::file_path::is_in_secret_folder;
 use crate::manifest::BUILD_SCRIPT;
+use crate::rust::modules;
 use crate::{Course, hash_file};
 use moulinette_model::exercise::{Exercise, TestKind};
 use moulinette_model::ids::ExerciseId;
@@ -97,6 +98,35 @@ impl<'a> Crates<'a> {
             &suite.cfg(),
             &is_published,
         )
+    }
+
+    /// Returns the module files of the library and the programs of `suite`, apart from secret files
+    /// and the files of integration tests.
+    pub(super) fn find_modules(&self, suite: &Suite) -> BTreeSet<String> {
+        let texts = rust_texts(&self.reference);
+        let is_in_tests = |path: &String| path.starts_with("tests/");
+
+        // The usual layout needs no parsing.
+        if texts
+            .keys()
+            .all(|it| suite.is_source(it) || is_in_tests(it))
+        {
+            return BTreeSet::new();
+        }
+
+        let cfg = suite.cfg();
+        let files_of = |root: &String| {
+            modules::read(&texts, root, &cfg)
+                .into_iter()
+                .map(|it| it.file)
+        };
+        let units = suite.library().into_iter().chain(suite.programs());
+        let of_units = BTreeSet::from_iter(units.flat_map(|it| files_of(&it.path)));
+        let of_tests = BTreeSet::from_iter(test_roots(&suite.targets).flat_map(files_of));
+
+        let mut files = &of_units - &of_tests;
+        files.retain(|path| !is_in_tests(path) && !self.is_secret_by_folder(path));
+        files
     }
 
     /// Returns whether the reference's file at `path` is secret because of its folder. That is so

@@ -248,7 +248,7 @@ impl WorkFile {
 }
 
 /// Returns the Rust files among `files`, with `\n` line endings and no byte order mark.
-fn rust_texts(files: &CrateFiles<'_>) -> Texts {
+pub(super) fn rust_texts(files: &CrateFiles<'_>) -> Texts {
     let mut texts = Texts::new();
     for (&path, bytes) in files.iter().filter(|(path, _)| path.ends_with(".rs")) {
         let text = String::from_utf8_lossy(bytes).replace("\r\n", "\n");

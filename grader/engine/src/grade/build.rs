@@ -8,9 +8,11 @@ use tokio::sync::OnceCell;
 use super::{Grader, crate_requests};
 use crate::run::{self, RunError, RunOptions};
 use moulinette_compile::context::Context;
+use moulinette_compile::general_crates::unresolved_crate;
 use moulinette_compile::incremental::Incremental;
 use moulinette_compile::program_stand_in;
 use moulinette_compile::programs::{self, Built, Programs};
+use moulinette_compile::rustc::NotCompiled;
 use moulinette_course::catalog::Package;
 use moulinette_host::isolation;
 use moulinette_host::scheduler::{Queue, Stage};
@@ -155,7 +157,7 @@ impl<'a> BuildStage<'a> {
             // The errors may show that a macro uses a further general crate.
             let needed = plain.choose_crates(&admitted, &errors);
             if needed.is_subset(&crates) {
-                let requests = crate_requests::find(plain, &admitted, &errors);
+                let requests = crate_requests::find(&context, &admitted, &errors);
                 match &mut built {
                     Ok(build) => build.programs.findings.extend(requests),
                     Err(RunResults::BuildFailed { findings, .. }) => findings.extend(requests),
@@ -226,7 +228,19 @@ impl<'a> BuildStage<'a> {
 /// Returns the compiler's errors in the library and the programs of a submission.
 fn list_errors(built: &Built<Build>) -> Vec<CompileError> {
     match built {
-        Ok(build) => program_stand_in::list_errors(&build.programs.unavailable),
+        Ok(Build { programs, .. }) => {
+            let mut errors = program_stand_in::list_errors(&programs.unavailable);
+
+            // The student's test helpers and work files may need a crate too.
+            for program in programs.tests.iter().flat_map(|it| it.programs.values()) {
+                if let Err(NotCompiled::FirstError(error)) = program
+                    && unresolved_crate(error).is_some()
+                {
+                    errors.push(error.clone());
+                }
+            }
+            errors
+        }
         Err(RunResults::BuildFailed { errors, .. }) => errors.clone(),
         Err(_) => Vec::new(),
     }

@@ -1,14 +1,16 @@
 //! Finds the crates that a submission fails to compile without, and that the instructor may allow.
 
 use moulinette_compile::context::Context;
-use moulinette_compile::general_crates::used_dependencies;
+use moulinette_compile::general_crates::{unresolved_crate, used_dependencies};
 use moulinette_model::crates::{CrateRequest, Series};
+use moulinette_model::exercise::Exercise;
 use moulinette_model::run_results::CompileError;
 use moulinette_model::verdict::Finding;
 use moulinette_submission::policy::Admitted;
 use moulinette_submission::student_manifest::{ActiveDependency, FILE};
 
-/// Returns a finding for each missing crate of `admitted`, whose build has these `errors`.
+/// Returns a finding for each missing crate of `admitted`, whose build in `context` has these
+/// `errors`. A crate is also missing if the build had another version, or lacked a feature.
 ///
 /// Only the first errors are known. If they show that any crate is missing, all missing crates
 /// that the code names are returned, so that the instructor is asked once.
@@ -18,42 +20,44 @@ pub(super) fn find(
     errors: &[CompileError],
 ) -> Vec<Finding> {
     let exercise = admitted.exercise();
-    let offered = &exercise.general_crates;
-
-    let mut dependencies = Vec::new();
-    for (code, own) in context.kit.students_crates(admitted) {
-        let mut used = used_dependencies(code, context.env.toolchain.host(), errors);
-        used.retain(|dependency| own.iter().all(|it| it.package != dependency.package));
-        dependencies.extend(
-            used.into_iter()
-                .map(|it| (code.manifest().line(&it.keys), it)),
-        );
-    }
+    let host = context.env.toolchain.host();
 
     let mut findings = Vec::new();
-    let mut is_any_missed = false;
-    for (line, dependency) in dependencies {
-        let package = &dependency.package;
-        let other_version = offered.iter().find(|it| it.is_version_of(package));
-        let is_fixed_by_course =
-            exercise.excludes_crate(package) || other_version.is_some_and(|it| !it.is_extra);
+    let mut is_any_missed = errors.iter().any(|it| unresolved_crate(it).is_some());
+    for (code, own) in context.kit.students_crates(admitted) {
+        let linked = Vec::from_iter(own.iter().chain(&context.kit.general));
 
-        let request = describe(&dependency);
-        if is_fixed_by_course || request.is_served_by(offered) || !request.has_plain_names() {
-            continue;
-        }
+        for dependency in used_dependencies(code, host, errors) {
+            let request = describe(&dependency);
+            let line = code.manifest().line(&dependency.keys);
+            let is_blamed = errors
+                .iter()
+                .any(|it| it.file.ends_with(FILE) && it.line == line);
 
-        let is_blamed = errors
-            .iter()
-            .any(|it| it.file.ends_with(FILE) && it.line == line);
-        if is_blamed || request.version != CrateRequest::OTHER_SOURCE {
-            // Another version, or a missing feature, can cause errors that never name the crate.
-            is_any_missed |= is_blamed || other_version.is_some();
-            findings.push(request.to_finding(line));
+            let is_missing = if request.version == CrateRequest::OTHER_SOURCE {
+                is_blamed && !own.iter().any(|it| it.serves(&dependency))
+            } else {
+                !linked.iter().any(|it| it.serves(&dependency))
+            };
+            if is_missing && is_open_question(&request, exercise) {
+                // Another version, or a missing feature, can cause errors that never name the crate.
+                let has_other_build = linked.iter().any(|it| it.package == dependency.package);
+                is_any_missed |= is_blamed || has_other_build;
+                findings.push(request.to_finding(line));
+            }
         }
     }
 
     if is_any_missed { findings } else { Vec::new() }
+}
+
+/// Returns whether `exercise` has neither granted nor forbidden the `request`.
+fn is_open_question(request: &CrateRequest, exercise: &Exercise) -> bool {
+    let package = &request.package;
+    let mut of_completion = exercise.completion.iter().flat_map(|it| &it.crates);
+    let is_forbidden = exercise.excludes_crate(package) || of_completion.any(|it| it == package);
+
+    request.has_plain_names() && !is_forbidden && !request.is_served_by(&exercise.general_crates)
 }
 
 fn describe(dependency: &ActiveDependency<'_>) -> CrateRequest {

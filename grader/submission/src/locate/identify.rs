@@ -6,7 +6,8 @@ use std::path::Path;
 use walkdir::WalkDir;
 
 use super::Sought;
-use moulinette_course::manifest::Manifest;
+use crate::sources::normalize;
+use moulinette_course::manifest::{Manifest, TargetList};
 use moulinette_model::ids::ExerciseId;
 
 /// The size limit, in bytes, of a manifest that is read to learn the name of its Cargo package.
@@ -46,7 +47,7 @@ impl Match {
 /// The Rust code in a folder, most complete first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Contents {
-    /// The folder has Rust files below `src/`.
+    /// The folder has Rust files below `src/`, or a root file that its manifest declares.
     Crate,
     /// The folder has Rust files directly in it, or a `src/` without Rust files.
     Partial,
@@ -59,13 +60,30 @@ pub(super) fn contents(folder: &Path) -> Contents {
     let src = folder.join("src");
     if folder.is_symlink() {
         Contents::Empty
-    } else if has_rust_file(&src, 2) {
+    } else if has_rust_file(&src, 2) || has_declared_root(folder) {
         Contents::Crate
     } else if src.symlink_metadata().is_ok() || has_rust_file(folder, 1) {
         Contents::Partial
     } else {
         Contents::Empty
     }
+}
+
+/// Returns whether `folder` has the root file of a library or program that its manifest declares.
+fn has_declared_root(folder: &Path) -> bool {
+    // `package_name` refuses a manifest that is a link or is too large.
+    let Some(manifest) = package_name(folder).and_then(|_| Manifest::read(folder)) else {
+        return false;
+    };
+
+    let programs = manifest.targets(TargetList::Programs);
+    let roots = programs
+        .iter()
+        .filter_map(|it| it.path)
+        .chain([manifest.library_path()]);
+    roots
+        .filter_map(normalize)
+        .any(|root| !root.starts_with("src/") && folder.join(root).is_file())
 }
 
 /// Returns whether there is a visible `.rs` file at most `max_depth` levels below `folder`.

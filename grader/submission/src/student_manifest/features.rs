@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::StudentManifest;
-use crate::cfg::Cfg;
+use crate::cfg::{Cfg, host_triple};
 use moulinette_course::manifest::MAX_NAME_BYTES;
 use moulinette_course::manifest::types::Dependency;
 
@@ -29,6 +29,26 @@ pub struct ActiveDependency<'a> {
 }
 
 impl StudentManifest {
+    /// Applies this crate's dependency on `used`, another crate of the student, as cargo does: `used`
+    /// gets the features that this crate asks for, and is imported by the name of its library.
+    pub(crate) fn link(&mut self, used: &mut Self, options: &[String]) {
+        let (Some(package), Some(library)) = (used.package_name().cloned(), used.library_name())
+        else {
+            return;
+        };
+
+        for dependency in self.dependencies(&host_triple(), options) {
+            if dependency.package == package.replace('-', "_")
+                && let Some(parsed) = &mut used.parsed
+            {
+                for feature in dependency.features.iter().take(MAX_ITEMS) {
+                    parsed.enable(feature);
+                }
+            }
+        }
+        self.library_names.insert(package, library);
+    }
+
     /// Returns the features of the crate that are enabled by default.
     pub fn features(&self) -> Vec<&str> {
         let Some(parsed) = &self.parsed else {
@@ -38,6 +58,21 @@ impl StudentManifest {
         let mut features = parsed.default_features();
         features.truncate(MAX_ITEMS);
         features
+    }
+
+    /// Returns the crates in `[dev-dependencies]`.
+    pub fn dev_dependencies(&self) -> Vec<ActiveDependency<'_>> {
+        let listed = self.parsed.iter().flat_map(|it| &it.dev_dependencies);
+        let valid = listed.filter(|(key, _)| is_crate_name(key)).take(MAX_ITEMS);
+        valid
+            .map(|(key, entry)| ActiveDependency {
+                name: key.replace('-', "_"),
+                package: entry.package().unwrap_or(key).replace('-', "_"),
+                entry,
+                features: requested_features(key, entry, &BTreeSet::new()),
+                keys: vec!["dev-dependencies", key],
+            })
+            .collect()
     }
 
     /// Returns the dependencies that cargo would link to the library when it builds for the target
@@ -73,8 +108,12 @@ impl StudentManifest {
                     continue;
                 }
 
+                let library_name = self
+                    .library_names
+                    .get(key)
+                    .filter(|_| entry.package().is_none());
                 active.push(ActiveDependency {
-                    name: key.replace('-', "_"),
+                    name: library_name.unwrap_or(key).replace('-', "_"),
                     package: entry.package().unwrap_or(key).replace('-', "_"),
                     entry,
                     features: requested_features(key, entry, &enabled_by_default),

@@ -180,6 +180,87 @@ fn marks_wait_until_each_crate_is_allowed_or_refused() {
 }
 
 #[test]
+fn other_versions_features_and_library_names_are_asked_about() {
+    let example = example("");
+    let library = "#[cfg(feature = \"more\")] pub const N: u8 = 42;";
+    for name in ["own", "general"] {
+        publish(&example, name, "1.0.0", "features.more = []", library);
+        publish(&example, name, "2.0.0", "", "pub const N: u8 = 42;");
+        for (student, entry) in [
+            ("version", "'2'"),
+            ("feature", "{ version = '1', features = ['more'] }"),
+        ] {
+            let dependency = format!("{name} = {entry}");
+            upload(
+                &example,
+                &format!("{name}-{student}"),
+                &dependency,
+                &format!("{name}::N"),
+            );
+        }
+    }
+    publish(
+        &example,
+        "arithmetic",
+        "1.0.0",
+        "lib.name = 'sums'",
+        "pub const N: u8 = 42;",
+    );
+    upload(&example, "name", "arithmetic = '1'", "sums::N");
+    upload(&example, "wrong", "own = '1'\nunused = '1'", "own::N");
+
+    let manifest = format!("{MANIFEST}[dependencies]\nown = '1'");
+    example.write(
+        "course",
+        &[
+            ("reference/lists/Cargo.toml", &manifest),
+            ("templates/lists/Cargo.toml", &manifest),
+            (
+                "templates/general-crates/Cargo.toml",
+                "dependencies.general = '1'",
+            ),
+        ],
+    );
+
+    let report = grade_class(&example, "", "cargo").stdout;
+    assert_has(&report, &["1 of 6 students", "own@2", "general@1+more"]);
+
+    let options = "--allow-crate own --allow-crate general --allow-crate arithmetic";
+    let report = grade_class(&example, options, "cargo").expect(0).stdout;
+    assert_has(&report, &["6 of 6 students have a grade: mean 83.3"]);
+}
+
+#[test]
+fn crate_of_a_students_test_helper_is_asked_about() {
+    let example = example("");
+    publish(&example, "sums", "1.0.0", "", "pub const N: u8 = 42;");
+    let library = |sample| {
+        format!(
+            "{ANSWER}#[cfg(test)] fn sample() -> u8 {{ {sample} }}
+        #[test] fn samples() {{ assert_eq!(sample(), answer()); }}"
+        )
+    };
+    upload(&example, "ada", "sums = '1'", "42");
+    upload(&example, "bob", "[dev-dependencies]\nsums = '1'", "42");
+    example.write(
+        "",
+        &[
+            ("course/reference/lists/src/lib.rs", &library("42")),
+            ("course/templates/lists/src/lib.rs", &library("todo!()")),
+            ("uploads/ada/lists/src/lib.rs", &library("sums::N")),
+            ("uploads/bob/lists/src/lib.rs", &library("sums::N")),
+        ],
+    );
+
+    assert_has(
+        &grade_class(&example, "", "cargo").stdout,
+        &["pending: ada, bob"],
+    );
+    let allowed = grade_class(&example, "--allow-crate sums", "cargo");
+    assert_has(&allowed.expect(0).stdout, &["mean 100.0"]);
+}
+
+#[test]
 fn build_script_and_macro_reach_no_network_reference_or_token() {
     let example = example("");
     let server = TcpListener::bind("127.0.0.1:0").unwrap();

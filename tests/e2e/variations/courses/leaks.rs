@@ -205,7 +205,7 @@ fn work_outside_the_code_is_private_and_graded_from_the_submission() {
         .stdout;
     for line in [
         "the starter passes 0;",
-        "): `ANSWERS.md`, `query.sql`, `src/rule.txt`, `tasks/count.rs`, `tests/why.txt`\n",
+        "): `ANSWERS.md`, `query.sql`, `src/rule.txt`, `tests/why.txt`\n",
         "of that name): `table.txt`\n",
         "`[tests]`): `inputs/one.answer`\n",
     ] {

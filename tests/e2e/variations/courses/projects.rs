@@ -60,6 +60,77 @@ fn write_labs(root: &Path, offset: &str, span: &str) {
     );
 }
 
+/// Writes two crates without `src/`. The library of `base` is called `name`, and `top` enables these
+/// `features` of `base`.
+fn write_flat_labs(root: &Path, name: &str, features: &str, body: &str) {
+    let base = format!(
+        "package = {{ name = 'base', edition = '2021' }}
+        lib = {{ name = '{name}', path = 'lib.rs' }}
+        features.more = []"
+    );
+    let top = format!(
+        "package = {{ name = 'top', edition = '2021' }}
+        bin = [{{ name = 'top', path = 'code/top.rs' }}]
+        dependencies.base = {{ path = '../base', features = [{features}] }}"
+    );
+    let test = "#[test] fn doubles() { assert_eq!([2, 5].map(double), [4, 10]); }";
+    let module = format!("pub fn double(n: u8) -> u8 {{ {body} }}\n{test}");
+    let call = if body == "todo!()" {
+        body.to_owned()
+    } else {
+        format!("{name}::sums::double(n)")
+    };
+    let program = format!("fn main() {{}}\nfn double(n: u8) -> u8 {{ {call} }}\n{test}");
+    write(
+        root,
+        &[
+            ("base/Cargo.toml", &base),
+            ("base/lib.rs", "pub mod sums;"),
+            ("base/sums.rs", &module),
+            ("top/Cargo.toml", &top),
+            ("top/code/top.rs", &program),
+        ],
+    );
+}
+
+#[test]
+fn manifests_decide_root_files_library_names_and_features() {
+    let example = Example(scratch());
+    let root = example.path();
+    write_flat_labs(&root.join("start"), "base", "", "todo!()");
+    write_flat_labs(
+        &root.join("done"),
+        "base",
+        "",
+        "let the_answer = 2; n * the_answer",
+    );
+
+    assert_has(&adopt(root, "").expect(0).stdout, &["adopted 2 exercises"]);
+    example.run("verify").expect(0);
+    example.run("handout handout").expect(0);
+    assert_eq!(search(&example, "handout", SENTINEL), "");
+
+    // As under cargo, the feature is on only in the build of `top`.
+    let body = "if cfg!(feature = \"more\") { n + n } else { n }";
+    write_flat_labs(&root.join("work"), "own", "'more'", body);
+    let marks = marks(root, "work");
+    assert_eq!([marks[0].1, marks[1].1], [0.0, 100.0]);
+}
+
+#[test]
+fn a_path_crate_with_other_comments_is_not_blamed() {
+    let place = scratch();
+    let root = place.path();
+    write_labs(&root.join("start"), "n * 8", "todo!()");
+    write_labs(&root.join("done"), "n * 8", "true");
+    let commented = "#[cfg(built)] pub use pages::offset; // A remark.";
+    write(root, &[("done/disk/src/lib.rs", commented)]);
+
+    let summary = adopt(root, "").stdout;
+    assert_has(&summary, &["cargo cannot build it either"]);
+    assert!(!summary.contains("which the solution changes"), "{summary}");
+}
+
 #[test]
 fn a_lab_is_graded_with_the_students_own_earlier_lab() {
     let example = Example(scratch());

@@ -67,7 +67,7 @@ impl Description {
         }
 
         let is_changed = |(path, bytes): (&String, &Vec<u8>)| {
-            path.starts_with("src/") && starter.get(path) != Some(bytes)
+            (path.starts_with("src/") || *path == self.entry) && starter.get(path) != Some(bytes)
         };
         if !solution.iter().any(is_changed) {
             self.task_files.clear();
@@ -155,11 +155,6 @@ fn entry(solution: &Crate) -> Result<String, CrateError> {
     if has_only_tests(solution) {
         return Ok(LIBRARY.to_owned());
     }
-    let Some(entry) = solution.roots().into_iter().next() else {
-        return Err(CrateError::NoTarget);
-    };
-    if !entry.starts_with("src/") {
-        return Err(CrateError::EntryOutsideSources { entry });
-    }
-    Ok(entry)
+    let first_root = solution.roots().into_iter().next();
+    first_root.ok_or(CrateError::NoTarget)
 }
