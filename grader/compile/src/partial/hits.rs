@@ -104,7 +104,11 @@ impl Editor {
     /// the folder of the checks: `/tmp/runner/` for `/tmp/runner/driver/keys.rs`.
     fn folder_of<'p>(&self, path: &'p str) -> Option<&'p str> {
         let folder = path.strip_suffix(&self.file)?;
-        let above = folder.strip_suffix('/')?.strip_suffix(&self.folder)?;
+        let above = if self.folder.is_empty() {
+            folder
+        } else {
+            folder.strip_suffix('/')?.strip_suffix(&self.folder)?
+        };
         let is_whole_name = above.is_empty() || above.ends_with('/');
         is_whole_name.then_some(folder)
     }

@@ -85,7 +85,7 @@ fn write_flat_labs(root: &Path, name: &str, features: &str, body: &str) {
         root,
         &[
             ("base/Cargo.toml", &base),
-            ("base/lib.rs", "pub mod sums;"),
+            ("base/lib.rs", "pub mod sums; #[test] fn builds() {}"),
             ("base/sums.rs", &module),
             ("top/Cargo.toml", &top),
             ("top/code/top.rs", &program),
@@ -113,8 +113,12 @@ fn manifests_decide_root_files_library_names_and_features() {
     // As under cargo, the feature is on only in the build of `top`.
     let body = "if cfg!(feature = \"more\") { n + n } else { n }";
     write_flat_labs(&root.join("work"), "own", "'more'", body);
-    let marks = marks(root, "work");
-    assert_eq!([marks[0].1, marks[1].1], [0.0, 100.0]);
+    let both = marks(root, "work");
+    assert_eq!([both[0].1, both[1].1], [50.0, 100.0]);
+
+    // A missing function costs only its own test.
+    example.write("work", &[("base/sums.rs", "// Not begun.")]);
+    assert_eq!(marks(root, "work")[0].1, 50.0);
 }
 
 #[test]
