@@ -48,8 +48,10 @@ pub enum ErrorCode {
     Unavailable,
     /// `Unimplemented`.
     Unimplemented,
-    /// Another code, or a response without a user.
+    /// Another code.
     Other,
+    /// No error status: the call returned `Ok` with `user: None`.
+    ResponseWithoutUser,
 }
 
 /// The result of a call.

@@ -56,7 +56,7 @@ pub(super) fn view(user: &User, expected_id: &str) -> UserView {
 pub(super) fn found_user(id: &str, result: Result<Response<GetUserResponse>, Status>) -> Answer {
     match result.map_err(error_code)?.into_inner().user {
         Some(user) => Ok(view(&user, id)),
-        None => Err(ErrorCode::Other),
+        None => Err(ErrorCode::ResponseWithoutUser),
     }
 }
 
