@@ -120,6 +120,7 @@ impl Row {
 struct Cell {
     state: State,
     mark: Points,
+    is_provisional: bool,
 }
 
 #[derive(Debug, Default)]
@@ -186,6 +187,7 @@ impl ClassPage {
             let cell = Cell {
                 state: exercise.state,
                 mark: card.scale.mark(&exercise.exact),
+                is_provisional: exercise.provisional,
             };
             row.cells.insert(exercise.id.clone(), cell);
         }

@@ -85,13 +85,17 @@ fn cell(row: &Row, id: &ExerciseId, scale: Scale) -> Markup {
         return html! { td data-value="" {} };
     };
     let link = |text: &str| html! { a href={ (row.student.report) "#" (id) } { (text) } };
-    let text = match cell.state {
+    let mut text = match cell.state {
         State::Unfinished => return html! { td data-value="" { (link("?")) } },
         State::Missing if cell.mark == Points::ZERO => return html! { td data-value="" { "–" } },
         State::Refused if cell.mark == Points::ZERO => "!".to_owned(),
         State::BuildFailed if cell.mark == Points::ZERO => "×".to_owned(),
         _ => round_for_cell(cell.mark, scale).to_string(),
     };
+    if cell.is_provisional {
+        text.push('*');
+    }
+
     html! { td class=(shade_class(cell.mark, scale)) data-value=(cell.mark) { (link(&text)) } }
 }
 

@@ -68,6 +68,17 @@ fn students_without_a_mark_do_not_lower_the_mean() {
 }
 
 #[test]
+fn only_a_provisional_exercise_has_an_asterisk() {
+    for is_provisional in [false, true] {
+        let mut card = with_verdict(Verdict::Passed, &[]);
+        card.exercises[0].provisional = is_provisional;
+
+        let html = section("students", &[(1, Some(card))]);
+        assert_eq!(html.contains("*</a>"), is_provisional, "{html}");
+    }
+}
+
+#[test]
 fn a_check_is_suspect_only_if_strong_students_fail_it() {
     let class = [
         (12, failing(&[])),
