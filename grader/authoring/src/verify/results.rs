@@ -111,12 +111,19 @@ pub(super) fn expects_build(wanted: &Verdicts) -> bool {
 }
 
 /// Returns a message that `check` did not get the `expected` verdict. The message begins with
-/// `rule`, and lists the check's findings and the steps of its counterexample on further lines.
+/// `rule`, and lists the check's measurement, findings and counterexample on further lines.
 fn describe_wrong_verdict(check: &CheckRecord, expected: Verdict, rule: &str) -> String {
     let mut message = format!(
         "{rule}: `{}` is {} instead of {expected}: {}",
         check.id, check.verdict, check.detail
     );
+    if let Some(measurement) = &check.measurement {
+        message += &format!(
+            "\n        measured {:.2}; the limit is in the rubric's `[budget_limits]`",
+            measurement.value
+        );
+    }
+
     // The detail is the first finding.
     for finding in check.findings.iter().skip(1) {
         message += &format!(
@@ -150,4 +157,24 @@ pub(super) fn list_findings(findings: &[Finding]) -> String {
         );
     }
     text
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_failed_budget_gives_its_measurement_and_the_place_of_its_limit() {
+        let json = r#"{
+            "id": "budget/merge", "verdict": "failed", "detail": "over the limit", "wall_ms": 0,
+            "measurement": {
+                "unit": "exponent", "value": 1.02, "low": 1, "high": 1.1, "limit": 0.5, "samples": 5
+            }
+        }"#;
+        let check: CheckRecord = serde_json::from_str(json).expect("a check's record");
+
+        let message = describe_wrong_verdict(&check, Verdict::Passed, "rule");
+        assert!(message.contains("measured 1.02"), "{message}");
+        assert!(message.contains("[budget_limits]"), "{message}");
+    }
 }
