@@ -101,8 +101,7 @@ impl GateArgs {
             }));
         }
 
-        // The baseline is an earlier scorecard to compare with. Test cases are generated from the
-        // seed, so a baseline with another seed was graded on other cases.
+        // A baseline with another seed was graded on other generated cases.
         if let Some(baseline) = &self.baseline {
             if let Some(seed) = baseline.card.seed
                 && Some(seed) != card.seed

@@ -86,7 +86,6 @@ pub(super) fn run(args: &ReplayArgs, common: &Common) -> Result<Exit, CliError> 
     let mut package = catalog.packages[&exercise.id].clone();
     let check = current_check(&package, exercise, stored_check, common)?;
 
-    // The script is the sequence of calls on which a hidden check failed. Other checks have none.
     let script = match &stored_check.counterexample {
         Some(example) if check.id.kind() == CheckKind::Hidden => example.script.clone(),
         _ => None,

@@ -141,7 +141,6 @@ fn rescore_class(dir: &Path, args: &RescoreArgs, common: &Common) -> Result<Exit
         options.begin_preview(class)
     };
 
-    // Load the course, and the catalog of the exercises that the class was graded on.
     let assignment = pending.class.state.assignment.clone();
     let classes_to_merge: &[Class] = &[];
     let (course, catalog) = update::catalog(&pending, classes_to_merge, assignment, common)?;

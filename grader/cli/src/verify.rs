@@ -123,7 +123,6 @@ fn verify_exercises(
         if let Some(name) = &common.assignment
             && counts_only_some_tests(package, name)
         {
-            // A leak is a passage of the solution in a file that students get.
             let search = verify::find_leaks(grader, package);
             let leaks = session::run_interruptible(grader, search)??;
             is_valid &= verify_part(grader, catalog, package, name, leaks)?;

@@ -117,7 +117,6 @@ pub fn of_starter(context: &Context) -> Result<Includes, PrepareError> {
 
     let workdir = context.build_dir()?;
 
-    // The recorder is a sandbox that notes the inputs of each compiler call.
     let recorder = Recorder::new(context, workdir.path());
     let builder = Builder {
         sandbox: &recorder,

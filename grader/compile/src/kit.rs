@@ -150,7 +150,7 @@ impl Kit {
         toolchain: &Toolchain,
         observer: &dyn Observer,
     ) -> Result<ExerciseKit, KitError> {
-        // A handout, the course as packaged for students, comes with prebuilt kits.
+        // A handout comes with prebuilt kits.
         if let Some(handout) = course.handout() {
             return published::prepare(handout, &exercise.id, &self.directory);
         }
@@ -203,8 +203,7 @@ impl Kit {
             kit = build()?;
         }
 
-        // The stamp is a JSON file that describes the kit. It is written last, to mark the build as
-        // complete.
+        // The stamp is written last, to mark the build as complete.
         let text = serde_json::to_vec_pretty(&kit).expect("a kit is plain data");
         let stamp = self.stamp(course, &exercise.id);
         cache::write_atomically(&stamp, &text).map_err(file_error("write", &stamp))?;

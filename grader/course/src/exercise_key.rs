@@ -45,8 +45,8 @@ pub fn exercise_key(course: &Course, exercise: &ExerciseId) -> String {
         hash_without_prose(&mut hasher, path, bytes);
     }
 
-    // The starter is the crate that students begin with. Its Rust files do not affect verdicts, but
-    // tests can read its data, and its manifest adds to the allowed crates.
+    // The starter's Rust files do not affect verdicts, but tests can read its data, and its
+    // manifest adds to the allowed crates.
     for (path, bytes) in course.below(&format!("templates/{exercise}")) {
         if !path.ends_with(".rs") {
             hash_without_prose(&mut hasher, path, bytes);

@@ -249,7 +249,6 @@ impl<'a> Watch<'a> {
                     progress.finished.update(&id, &progress.current, &results);
                     progress.results.insert(id.clone(), results);
 
-                    // A preview is a scorecard of the results so far, without an overall mark.
                     let scorecard =
                         self.grader
                             .preview(self.catalog, &progress.current, &progress.results);

@@ -53,7 +53,6 @@ impl Sources {
             hash_file(&mut hasher, "../Cargo.toml", workspace.as_bytes());
         }
 
-        // The assets are the files other than Rust code, for macros such as `include_str!`.
         for (path, bytes) in &self.assets {
             hash_file(&mut hasher, path, bytes);
         }

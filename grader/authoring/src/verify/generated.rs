@@ -131,7 +131,6 @@ pub async fn run(grader: &Grader, package: &Package) -> Result<Generated, Genera
     let reference = reference::sources(&grader.env.course, package);
     let listed_mutants = list(&reference, package)?;
 
-    // A "case" here is a crate to grade, with the results that are expected of the crate.
     let cases = to_cases(&reference, package, listed_mutants)?;
     let outcomes = case::run(grader, package, &cases).await?;
 

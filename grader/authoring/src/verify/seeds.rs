@@ -58,7 +58,6 @@ pub async fn run(
     let course = &grader.env.course;
     let mut problems = Vec::new();
 
-    // A "case" here is a crate to grade, with the results that are expected of the crate.
     let mut cases = Vec::new();
 
     match mutants::read(course, package) {

@@ -291,7 +291,6 @@ impl Package {
             .extract_if(.., |check| dropped.contains(&check.id));
         self.dropped_checks.extend(removed);
 
-        // The workload is the code that budgets measure, so it is not needed without them.
         retain_listed_budgets(&mut self.exercise, &self.checks);
         if self.exercise.budgets.is_empty() {
             self.workload = None;

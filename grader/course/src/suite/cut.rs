@@ -95,7 +95,6 @@ impl Suite {
     /// and updates the program's list of tests. `cut` holds the program's outline, and says which
     /// graded tests are kept and which are removed.
     fn shorten_program(&mut self, index: usize, cut: &Cut<'_>) {
-        // A declaration is a function or a module. Select the declarations to remove.
         let mut declarations = Vec::from_iter(&cut.outline.declarations);
         declarations.retain(|declaration| cut.removes(declaration, &self.listing.programs[index]));
 

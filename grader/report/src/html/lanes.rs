@@ -197,7 +197,6 @@ impl Lanes<'_> {
                 },
                 _ => {},
             }
-            // A badge is the short form of a node's new state.
             @for (node, badge) in &row.badges {
                 text.badge x=(self.x(*node)) y=(y(at) + 19) { (escape::line(badge)) }
             }

@@ -178,7 +178,6 @@ impl Sandbox for ProcessSandbox {
         tracing::debug!(profile = ?job.profile, dir = %job.dir.display(), "running {:?}", execute::command_line(job));
         // The lease reserves a slot, which provides the job's user ID and control group.
         let mut lease = self.lease(job)?;
-        // The channel is an optional pair of pipes for messages to and from the program.
         let channel = if job.channel.is_some() {
             Channel::Inherited
         } else {

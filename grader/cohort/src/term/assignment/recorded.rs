@@ -245,7 +245,6 @@ impl GradedAssignment {
         let mut exercises = self.class.state.settings.exercises.keys();
         let is_all_replaced = exercises.all(|id| is_replaced(&adjustments, id));
 
-        // The charged days are the days late that cost points.
         let charged_days = if is_all_replaced {
             0
         } else {

@@ -97,7 +97,6 @@ fn exec_program(
         prefer_for_oom_killer();
     }
 
-    // The task limit is the limit on processes and threads.
     let (task_limit, other_limits): (Vec<_>, Vec<_>) = rlimits::of(policy)
         .into_iter()
         .partition(Rlimit::is_on_tasks);

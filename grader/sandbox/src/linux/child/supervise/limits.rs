@@ -53,7 +53,6 @@ impl Supervisor {
             return Some(End::Wall);
         }
 
-        // A task is a thread or a process.
         let has_task_limit = policy.confined && policy.profile != Profile::Trusted;
         let tasks: u64 = processes.iter().map(|process| process.threads).sum();
         if has_task_limit && tasks > limits.tasks {
