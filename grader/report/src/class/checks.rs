@@ -89,11 +89,20 @@ pub(super) struct Suspect<'a> {
 }
 
 /// Returns the checks of `exercise` whose verdict says something about the student's work.
-/// Inconclusive checks are left out, and so are all checks of a missing or unfinished exercise.
+/// Leaves out inconclusive checks, checks that wait for a completion, and all checks of a missing or
+/// unfinished exercise.
 pub(super) fn conclusive_checks(exercise: &ExerciseScore) -> impl Iterator<Item = &CheckScore> {
     let is_graded = !matches!(exercise.state, State::Missing | State::Unfinished);
-    let checks = exercise.checks.iter();
-    checks.filter(move |check| is_graded && check.verdict != Verdict::Inconclusive)
+    let awaits_completion = exercise.provisional && exercise.missing_completion.is_some();
+
+    exercise
+        .checks
+        .iter()
+        .filter(move |check| match check.verdict {
+            Verdict::Inconclusive => false,
+            Verdict::NotCompiled if awaits_completion => false,
+            _ => is_graded,
+        })
 }
 
 impl ExerciseStats {

@@ -4,7 +4,7 @@ use super::sample::card;
 use crate::class::{ClassPage, Student};
 use moulinette_model::points::Points;
 use moulinette_model::verdict::Verdict;
-use moulinette_score::scorecard::{Scorecard, State};
+use moulinette_score::scorecard::{MissingCompletion, Scorecard, State};
 
 /// Returns a scorecard with checks `hidden/c0` to `hidden/c19`, all passed but those in `open`.
 fn with_verdict(verdict: Verdict, open: &[usize]) -> Scorecard {
@@ -65,6 +65,25 @@ fn students_without_a_mark_do_not_lower_the_mean() {
     }
 
     assert!(!section("marks", &[]).contains("Mean"));
+}
+
+#[test]
+fn a_check_that_waits_for_a_completion_is_no_failure() {
+    for is_provisional in [false, true] {
+        let mut card = with_verdict(Verdict::NotCompiled, &[7]);
+        card.exercises[0].provisional = is_provisional;
+        card.exercises[0].missing_completion = Some(MissingCompletion {
+            text: String::new(),
+            text_translations: Default::default(),
+            declarations: String::new(),
+            cause: String::new(),
+        });
+
+        let mut page = ClassPage::default();
+        page.add(Student::default(), Some(&card));
+
+        assert_eq!(page.render("").contains("hidden/c7"), !is_provisional);
+    }
 }
 
 #[test]
