@@ -222,11 +222,14 @@ fn other_versions_features_and_library_names_are_asked_about() {
         ],
     );
 
-    let report = grade_class(&example, "", "cargo").stdout;
+    // Cargo would prefer a configuration above the shared cache to the test's own configuration.
+    let cache = "--cache-dir=cache";
+    let report = grade_class(&example, cache, "cargo").stdout;
     assert_has(&report, &["1 of 6 students", "own@2", "general@1+more"]);
 
-    let options = "--allow-crate own --allow-crate general --allow-crate arithmetic";
-    let report = grade_class(&example, options, "cargo").expect(0).stdout;
+    let options =
+        format!("{cache} --allow-crate own --allow-crate general --allow-crate arithmetic");
+    let report = grade_class(&example, &options, "cargo").expect(0).stdout;
     assert_has(&report, &["6 of 6 students have a grade: mean 83.3"]);
 }
 
