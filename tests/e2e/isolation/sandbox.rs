@@ -221,3 +221,30 @@ fn compilers_of_submissions_see_no_judge_and_no_reference() {
     }
     assert!(seen > 0, "the kit is somewhere else");
 }
+
+/// For root, a new job kills all processes of its user ID, so that ID must not be in use.
+#[test]
+fn concurrent_judges_do_not_kill_each_others_runners() {
+    let directory = scratch();
+    let perfect = Sample::named("ex00", "perfect").directory();
+    copy(&perfect, &directory.path().join("ex00"));
+
+    // A sleeping runner gives up its slot, so another judge starts meanwhile.
+    let signature = "pub fn tick(&mut self, node_id: &NodeId) {";
+    let sleep = "static ONCE: std::sync::Once = std::sync::Once::new();
+        ONCE.call_once(|| std::thread::sleep(std::time::Duration::from_millis(100)));";
+    let path = directory.path().join("ex00/src/vector.rs");
+    let source = fs::read_to_string(&path).unwrap();
+    assert!(source.contains(signature));
+    fs::write(
+        path,
+        source.replace(signature, &[signature, sleep].concat()),
+    )
+    .unwrap();
+
+    let card = grade(&directory, "--no-cache --jobs 4 --audience instructor").card();
+
+    let timing = card["timing"].to_string();
+    assert!(timing.contains("hidden/"), "{timing}");
+    assert!(!timing.contains(r#""cause":"signal""#), "{timing}");
+}

@@ -1,7 +1,7 @@
 //! Runs hidden checks through the exercise's judge.
 
 use judge::wire::{Event, Request};
-use sandbox::Outcome;
+use sandbox::{Launcher, Outcome};
 
 use super::check_run::{CheckRun, Conditions};
 use super::checks::{Checking, record, timeouts};
@@ -29,7 +29,9 @@ impl Checking<'_> {
             return Ok(Vec::new());
         }
 
-        let request = self.check_request(names, allowed_operations)?;
+        // The launcher reserves the runner's user ID, so the launcher must outlive the judge.
+        let launcher = self.script_launcher()?;
+        let request = self.check_request(&launcher, names, allowed_operations)?;
         let judge = self.kit.judge();
         let error = match judging::run(
             self.sandbox,
@@ -60,11 +62,10 @@ impl Checking<'_> {
     /// Returns the request that makes a judge run the hidden checks `names`.
     fn check_request(
         &self,
+        launcher: &Launcher,
         names: &[&str],
         allowed_operations: Option<&[String]>,
     ) -> Result<Request, JudgeError> {
-        let launcher = self.script_launcher()?;
-
         // The judge empties the folder whose size it limits. If the submission's files must stay,
         // the judge gets its own folder instead.
         let limited_folder = if self.keeps_files {
@@ -73,7 +74,7 @@ impl Checking<'_> {
             self.scratch
         };
         Ok(Request::Check {
-            launcher: judging::for_judge(&launcher, limited_folder, &self.limits)?,
+            launcher: judging::for_judge(launcher, limited_folder, &self.limits)?,
             checks: names.iter().map(|name| (*name).to_owned()).collect(),
             operations: allowed_operations.map(<[String]>::to_vec),
             seed: self.seed,
