@@ -213,6 +213,14 @@ impl Cfg {
             .find_map(|attribute| self.path_value(tokens, attribute.name, 0))
     }
 
+    /// Returns the value of each `#[path = ".."]` among `attributes`, whatever its condition.
+    pub(super) fn possible_paths(tokens: &Tokens, attributes: &Attributes) -> Vec<String> {
+        let start = attributes.list.first().map_or(attributes.end, |it| it.name);
+        let keys = (start..attributes.end).filter(|&at| tokens.word(at) == Some("path"));
+        keys.filter_map(|at| string_value(tokens.assigned_literal(at)?))
+            .collect()
+    }
+
     /// Returns the file path that an attribute such as `#[path = ".."]` gives its module, if any.
     /// `name` is the token index of the attribute's name, and `depth` is the number of `cfg_attr`
     /// around the attribute.

@@ -22,6 +22,9 @@ pub use super::items::Item;
 /// Maximum length of a module's path or folder, in bytes. Deeper modules are not read.
 const MAX_PATH_BYTES: usize = 1000;
 
+/// The most modules that [`read_with_disabled`] reads from one file. The limit ends cycles.
+const MAX_MODULES_PER_FILE: usize = 16;
+
 /// One module of a crate. All ranges are bytes of the module's `file`.
 #[derive(Debug)]
 pub struct Module {
@@ -96,6 +99,7 @@ pub fn read_by_attributes(files: &BTreeMap<String, String>, entry: &str, cfg: &C
 }
 
 /// Like [`read_by_attributes`] for this host, but keeps the items and modules that `cfg` turns off.
+/// A file may be read as several modules.
 pub fn read_with_disabled(files: &BTreeMap<String, String>, entry: &str) -> Vec<Module> {
     with_lexer(|| {
         let mut reader = Reader::new(files, Cfg::host(), BTreeSet::new());
@@ -146,8 +150,8 @@ struct Reader<'a> {
     test_names: BTreeSet<&'static str>,
     /// The `test_names` that library code uses in a path, as in `test::helper()`.
     used_names: BTreeSet<&'static str>,
-    /// The files that were opened.
-    seen: BTreeSet<String>,
+    /// The number of times that each file was opened.
+    openings: BTreeMap<String, usize>,
     /// The modules that were found, and whose items are still to be read.
     pending: Vec<Pending>,
 }
@@ -165,7 +169,7 @@ impl<'a> Reader<'a> {
             keeps_disabled: false,
             test_names,
             used_names: BTreeSet::new(),
-            seen: BTreeSet::new(),
+            openings: BTreeMap::new(),
             pending: Vec::new(),
         }
     }
@@ -186,11 +190,13 @@ impl<'a> Reader<'a> {
         modules
     }
 
-    /// Opens `file` as the module `path`, unless it is missing or was opened before.
+    /// Opens `file` as the module `path`, unless it is missing or was opened too often.
     fn open(&mut self, path: String, file: ModuleFile) -> Option<Pending> {
         let text = self.files.get(&file.path)?;
-        let is_new = self.seen.insert(file.path.clone());
-        if !is_new {
+        let openings = self.openings.entry(file.path.clone()).or_default();
+        *openings += 1;
+        let may_reopen = self.keeps_disabled && *openings <= MAX_MODULES_PER_FILE;
+        if *openings > 1 && !may_reopen {
             return None;
         }
 
@@ -279,14 +285,26 @@ impl<'a> Reader<'a> {
     /// items are read later. Also records in `item`, the description of that `mod` item, the
     /// submodule's file and whether the submodule is test code.
     fn queue_submodule(&mut self, parent: &Pending, declaration: &ItemSyntax<'_>, item: &mut Item) {
-        let submodule = match declaration.body() {
-            Some(brace) => Some(self.open_inline(parent, declaration, brace)),
-            None => self.open_file(parent, declaration, item),
-        };
-        let Some(mut submodule) = submodule else {
-            return;
-        };
+        if let Some(brace) = declaration.body() {
+            let submodule = self.open_inline(parent, declaration, brace);
+            return self.queue(submodule, parent, item);
+        }
 
+        let attributes = &declaration.attributes;
+        let mut paths = BTreeSet::from([self.test_cfg.path_attribute(&parent.tokens, attributes)]);
+        if self.keeps_disabled {
+            let possible = Cfg::possible_paths(&parent.tokens, attributes);
+            paths.extend(possible.into_iter().map(Some));
+        }
+        for path in paths {
+            if let Some(submodule) = self.open_file(parent, declaration, path, item) {
+                self.queue(submodule, parent, item);
+            }
+        }
+    }
+
+    /// Queues the `submodule` that the `item` of `parent` declares.
+    fn queue(&mut self, mut submodule: Pending, parent: &Pending, item: &mut Item) {
         // The code is untrusted, so modules that are nested too deeply are not read.
         if submodule.path.len().max(submodule.folders.path_bytes()) > MAX_PATH_BYTES {
             return;
@@ -303,7 +321,7 @@ impl<'a> Reader<'a> {
         // A private module named `test` or `tests` is test code. A module with a qualifier such as
         // `pub` may have that name for another reason.
         let is_private_test_module =
-            item.visibility.is_empty() && self.test_names.contains(declaration.name());
+            item.visibility.is_empty() && self.test_names.contains(item.name.as_str());
         item.is_test |= disables_itself || is_private_test_module;
 
         submodule.public_prefix.clone_from(&parent.public_prefix);
@@ -341,18 +359,16 @@ impl<'a> Reader<'a> {
     }
 
     /// Opens the file of the submodule that `declaration`, a `mod name;` in `parent`, declares.
-    /// Returns `None` if the file was opened before or does not exist. Records the file, or else
+    /// Returns `None` if the file was opened too often or does not exist. Records the file, or else
     /// its possible paths, in `item`.
     fn open_file(
         &mut self,
         parent: &Pending,
         declaration: &ItemSyntax<'_>,
+        path_attribute: Option<String>,
         item: &mut Item,
     ) -> Option<Pending> {
         let name = declaration.name();
-        let path_attribute = self
-            .test_cfg
-            .path_attribute(&parent.tokens, &declaration.attributes);
 
         let mut missing_files = Vec::new();
         for candidate in parent.folders.files_of(name, path_attribute.as_deref()) {

@@ -103,12 +103,17 @@ pub(super) fn find(
     // A starter may lack the `mod` lines, so all its files count.
     let given = read_definitions(starter, starter.files.keys().collect());
 
+    // A file has no items if its brackets are for the student to correct.
+    let is_unbalanced = |text: &&String| text.parse::<TokenStream>().is_err();
+    let unbalanced = starter.files.values().filter(is_unbalanced);
+    let unread_code = String::from_iter(unbalanced.map(|text| squeeze(text)));
+
     let mut functions = Vec::new();
     for definition in read_definitions(reference, modules.iter().map(|it| &it.file).collect()) {
         let Some(signature) = &definition.signature else {
             continue;
         };
-        if definition.is_among(&given) {
+        if definition.is_among(&given) || unread_code.contains(&definition.code) {
             continue;
         }
 

@@ -129,8 +129,10 @@ impl Round<'_> {
 
         let mut patches = Vec::new();
         for initializer in &self.outline.initializers {
-            if initializer.field == part.name {
-                patches.push(self.overwrite(&initializer.whole, &format!("{}: ()", part.name)));
+            if initializer.field.trim_start_matches("r#") == part.name {
+                patches.push(
+                    self.overwrite(&initializer.whole, &format!("{}: ()", initializer.field)),
+                );
             }
         }
         patches

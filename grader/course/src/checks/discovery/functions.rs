@@ -44,6 +44,17 @@ mod tests {
     use super::*;
 
     #[test]
+    fn a_file_is_read_for_each_module_that_may_use_it() {
+        let root = r#"#[path = "x.rs"] mod a; #[cfg_attr(feature = "f", path = "x.rs")] mod b;"#;
+        let texts = [("lib.rs", root), ("x.rs", "fn f() {}")];
+        let texts = texts.map(|(path, text)| (path.to_owned(), text.to_owned()));
+
+        let found = functions("lib.rs", &texts.into());
+
+        assert_eq!(Vec::from_iter(found.keys()), ["a::f", "b::f"]);
+    }
+
+    #[test]
     fn headers_are_optional_and_are_found_in_modules() {
         let root = "/// R1, R3: every tick\n/// counts.\nfn tick() {}
             #[cfg(windows)] mod inner { mod file; #[path = \"x.rs\"] mod moved; fn plain() {} }";
