@@ -21,8 +21,9 @@ use moulinette_moodle::testing::{Site, StandIn, TOKEN};
 
 mod term;
 
-/// The greatest ratio between the CPU times of `sync` and of `grade`.
-const MAX_RATIO: f64 = 1.3;
+/// The greatest ratio between the CPU times of `sync` and of `grade`: the known limit of 1.61,
+/// and a margin for noise. See `docs/speed.md`.
+const MAX_RATIO: f64 = 1.8;
 
 /// The most bytes by which the class may grow, beyond the upload and its results.
 const MAX_GROWTH: u64 = 100_000;
