@@ -166,7 +166,8 @@ mod tests {
     #[test]
     fn a_failed_budget_gives_its_measurement_and_the_place_of_its_limit() {
         let json = r#"{
-            "id": "budget/merge", "verdict": "failed", "detail": "over the limit", "wall_ms": 0,
+            "id": "budget/merge", "verdict": "failed", "detail": "over the limit",
+            "wall_ms": 0, "cpu_ms": 0,
             "measurement": {
                 "unit": "exponent", "value": 1.02, "low": 1, "high": 1.1, "limit": 0.5, "samples": 5
             }
