@@ -79,10 +79,9 @@ fn a_check_that_waits_for_a_completion_is_no_failure() {
             cause: String::new(),
         });
 
-        let mut page = ClassPage::default();
-        page.add(Student::default(), Some(&card));
+        let html = section("failures", &[(2, Some(card))]);
 
-        assert_eq!(page.render("").contains("hidden/c7"), !is_provisional);
+        assert_eq!(html.contains("(0 with failures)"), is_provisional, "{html}");
     }
 }
 
