@@ -83,7 +83,8 @@ fn init_writes_a_starter_with_its_statement_and_tests() {
 fn watch_reports_the_check_that_a_save_fixes() {
     let site = graded_student();
     let watcher = Watcher::piped(site.command("watch"));
-    watcher.expect(&["spec/test_merge", "Waiting"]);
+    // Two public tests fail concurrently, and only the first failure is shown.
+    watcher.expect(&["fails   spec/", FAILED_CHECK, "Waiting"]);
 
     fix_bug(&site);
     watcher.expect(&["fixed", "spec/test_merge"]);
