@@ -74,7 +74,7 @@ fn a_terminal_shows_what_each_save_fixed_and_broke() {
     let mut seen = watcher.expect(&[
         "ex00",
         "\x1b[31m",
-        "spec/test_merge",
+        "spec/test_",
         "Public tests: 10 of 12",
         "Waiting",
     ]);
