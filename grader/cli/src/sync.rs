@@ -9,9 +9,11 @@ use jiff::{SignedDuration, Timestamp};
 use crate::applied_course::{self, GradingArgs};
 use crate::class_folder::{self, Failures, SyncedFolder};
 use crate::{CliError, Common, Exit, class_course, cohort, output, selection, session};
+use moulinette_cohort::class::folder;
 use moulinette_cohort::export::Withheld;
 use moulinette_cohort::{Class, CourseLink};
 use moulinette_course::catalog::read_rules;
+use moulinette_model::advise;
 use moulinette_moodle::{Address, Connection, Sending, Service, Token};
 use moulinette_report::escape;
 
@@ -70,6 +72,8 @@ pub(super) fn run(args: &SyncArgs, common: &Common) -> Result<Exit, CliError> {
         create_folder(dir, &address, &mut failures, common)?;
     } else if !address.is_site() && !is_class {
         create_class(dir, &address, &token, common)?;
+    } else if !is_class && let Some(assignment) = &common.assignment {
+        require_class_of(assignment, dir)?;
     }
 
     // A log that cannot be written, as on a full disk, must not end the exchange.
@@ -163,6 +167,22 @@ fn require_synced(class: &Class, common: &Common) -> Result<(), CliError> {
         ));
     }
     Ok(())
+}
+
+/// Fails unless the folder `dir` has a class for `assignment`.
+fn require_class_of(assignment: &str, dir: &Path) -> Result<(), CliError> {
+    let classes = class_folder::list_classes(dir)?;
+    if classes.contains(&folder::locate_class(dir, assignment)) {
+        return Ok(());
+    }
+
+    let names = Vec::from_iter(classes.iter().map(|class| folder::name_of(class)));
+    Err(CliError::Usage(format!(
+        "`{}` has no class for `{assignment}`, only {}; to add a new assignment's class, run `{}`",
+        dir.display(),
+        names.join(", "),
+        advise!("rescore {} --apply", dir.display())
+    )))
 }
 
 /// Checks the assignment at `address`, and creates a single class for it.

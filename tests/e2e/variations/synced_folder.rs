@@ -127,6 +127,10 @@ fn running_sync_follows_the_course_once_an_edit_is_applied() {
         &format!("sync classes --course course --moodle {}", first.base()),
     )
     .expect(0);
+
+    let unknown = run(&site, "sync classes --assignment week-2").expect(2);
+    assert_contains(&unknown.stderr, "no class for `week-2`, only week-1");
+    assert_contains(&unknown.stderr, "rescore classes --apply");
     let mut daemon = Daemon::start(&site);
 
     // The first week records a `course.toml` that names an exercise which its applied course lacks.
