@@ -179,6 +179,18 @@ fn the_driver_and_its_protocol_impl_are_kept() {
 }
 
 #[test]
+fn a_disabled_field_keeps_its_raw_name() {
+    let text = "use x::A;\npub struct Driver { r#type: A }\n\
+        impl Default for Driver {\nfn default() -> Self {\nSelf { r#type: A::new() }\n}\n}\n";
+    let mut editor = editor(text);
+    let missing = error_at(&editor, "A;", "E0432");
+
+    assert_eq!(editor.apply(&[missing]), Progress::Edited);
+    assert_contains(&editor, "Driver { r#type: () }");
+    assert_contains(&editor, "Self { r#type: () }");
+}
+
+#[test]
 fn a_driver_with_a_disabled_field_is_constructible() {
     let text = "use x::{A, B};\npub struct Driver { a: A, b: u8, c: u8 }\nimpl Default for Driver {\nfn default() -> Self {\nlet c = 1;\nSelf { a: A::new(), b: B\n::new(), c }\n}\n}\n";
     let mut editor = editor(text);

@@ -57,6 +57,14 @@ fn a_starter_with_a_syntax_error_still_gives_functions() {
 }
 
 #[test]
+fn a_starter_with_unbalanced_brackets_still_gives_functions() {
+    let reference = "fn given() -> u8 { 1 } fn add(a: u8) -> u8 { (a + 1) }";
+    let starter = "fn given() -> u8 { 1 } fn add(a: u8) -> u8 { (a + 1 }";
+
+    assert_eq!(names(reference, starter), ["add"]);
+}
+
+#[test]
 fn bodies_follow_from_the_return_type() {
     let types = "enum Sign { Plus, Minus(u8) } struct Bag<T> { items: Vec<T> } type Id = u32;
         type Res<T> = Result<T, String>; type Link<T> = Option<Box<T>>;";
