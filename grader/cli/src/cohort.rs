@@ -132,7 +132,7 @@ pub(super) fn run(args: &CohortArgs, common: &Common) -> Result<Exit, CliError> 
 
     // Fail, with this advice, if any student is left without a mark.
     let remedy = "fix the cause and run the same command again";
-    update::require_no_gaps(students_without_mark, &update.class, remedy)
+    update::require_no_gaps(students_without_mark, remedy)
 }
 
 /// Saves this run's settings, uploads and roster in the class, and returns the grader for the
@@ -305,7 +305,7 @@ pub(super) fn merge(args: &MergeArgs, common: &Common) -> Result<Exit, CliError>
 
     // Fail, with this advice, if any student is left without a mark.
     let remedy = "grade the missing parts and merge again";
-    update::require_no_gaps(students_without_mark, &update.class, remedy)
+    update::require_no_gaps(students_without_mark, remedy)
 }
 
 /// Returns the uploads that have no final results, and warns of uploads whose stored results are

@@ -16,7 +16,7 @@ use moulinette_course::catalog::{Catalog, Package, read_rules};
 use moulinette_host::cache;
 use moulinette_model::advise;
 use moulinette_model::points::Points;
-use moulinette_report::{escape, sanitize};
+use moulinette_report::{count, escape, sanitize};
 
 #[derive(Debug, Args)]
 pub(super) struct UpdateArgs {
@@ -193,13 +193,13 @@ pub(super) fn finish(
 
 /// Fails with `remedy` unless `gaps` is 0. `gaps` is the number of students whose work has no mark
 /// because it could not be graded.
-pub(super) fn require_no_gaps(gaps: usize, class: &Class, remedy: &str) -> Result<Exit, CliError> {
+pub(super) fn require_no_gaps(gaps: usize, remedy: &str) -> Result<Exit, CliError> {
     if gaps == 0 {
         return Ok(Exit::Done);
     }
     Err(CliError::Failed(format!(
-        "the work of {gaps} of {} students has no grade yet, as listed under \"Needs attention\"; {remedy}",
-        class.state.students.len()
+        "the work of {} has no grade yet, as listed under \"Needs attention\"; {remedy}",
+        count(gaps, "student")
     )))
 }
 
@@ -212,7 +212,7 @@ pub(super) fn require_graded(gaps: usize, class: &Class) -> Result<Exit, CliErro
         advise!("cohort --output {}", class.dir.display())
     };
     let remedy = format!("fix the cause and run `{command}`");
-    require_no_gaps(gaps, class, &remedy)
+    require_no_gaps(gaps, &remedy)
 }
 
 fn summary(class: &Class, rows: &[Row<'_>]) -> String {

@@ -252,7 +252,7 @@ fn rescore_and_restore_fail_like_cohort_while_a_student_is_pending() {
     ] {
         let error = site.run(&format!("{command} --confirm")).expect(70).stderr;
         assert!(
-            error.contains("3 of 4 students has no grade yet"),
+            error.contains("the work of 3 students has no grade yet"),
             "{error}"
         );
     }
