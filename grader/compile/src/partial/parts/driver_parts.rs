@@ -17,10 +17,17 @@ use moulinette_course::rust::tokens::words;
 /// A field initializer in `Driver::default`.
 #[derive(Debug)]
 pub(in crate::partial) struct Initializer {
-    /// The field's name.
+    /// The field's name as written, such as `r#type`.
     pub(crate) field: String,
     /// The byte range of the whole initializer, such as `clocks: BTreeMap::new()` or `clocks`.
     pub(crate) whole: Range<usize>,
+}
+
+impl Initializer {
+    /// Returns whether this initializes a field with the name of `part`.
+    pub(crate) fn sets(&self, part: &Part) -> bool {
+        self.field.trim_start_matches("r#") == part.name
+    }
 }
 
 impl Outline {
@@ -39,7 +46,7 @@ impl Outline {
         })?;
         self.parts
             .iter()
-            .position(|part| part.name == initializer.field && self.is_driver_field(part))
+            .position(|part| initializer.sets(part) && self.is_driver_field(part))
     }
 
     /// Marks the part `index` of a driver as required if generated code refers to its `item`.

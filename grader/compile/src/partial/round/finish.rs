@@ -129,7 +129,7 @@ impl Round<'_> {
 
         let mut patches = Vec::new();
         for initializer in &self.outline.initializers {
-            if initializer.field.trim_start_matches("r#") == part.name {
+            if initializer.sets(part) {
                 patches.push(
                     self.overwrite(&initializer.whole, &format!("{}: ()", initializer.field)),
                 );
