@@ -21,7 +21,7 @@ mod partial;
 mod read;
 mod versions;
 
-pub use super::locate::{LoadError, find_students};
+pub use super::locate::{LoadError, find_students, is_about_ungraded_work};
 pub use super::sources::Sources;
 pub use other_files::{FileSet, OtherFiles};
 pub use read::{LoadLimits, LoadOutcome};

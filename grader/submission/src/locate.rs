@@ -33,7 +33,7 @@ pub use folder::Folder;
 use identify::{Contents, Match};
 pub(super) use identify::{is_spare_copy, package_name};
 use layout::truncate;
-pub use layout::{Layout, names};
+pub use layout::{Layout, is_about_ungraded_work, names};
 use search::Search;
 
 /// Maximum number of ignored folders, and of notes, that are recorded.
@@ -189,6 +189,8 @@ fn find(
 
     if layout.is_empty {
         layout.explain_emptiness(&graded);
+    } else {
+        layout.note_unassigned_code(&graded, &candidates);
     }
     truncate(&mut layout.notes, MAX_LISTED);
     Ok(layout)

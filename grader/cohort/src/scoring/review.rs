@@ -10,6 +10,7 @@ use moulinette_model::ids::ExerciseId;
 use moulinette_model::points::Points;
 use moulinette_model::verdict::{CHANGED_SIGNATURE, MISPLACED_ENTRY, UNPLACED_FILE};
 use moulinette_score::scorecard::{ExerciseScore, Scorecard, State};
+use moulinette_submission::load::is_about_ungraded_work;
 
 mod attempt;
 mod missing_attempts;
@@ -34,6 +35,7 @@ pub(crate) fn review(scorer: &Scorer<'_>, entry: &mut Entry<'_>) {
         // hidden checks that the report leaves out until the due date.
         items.extend(card.exercises.iter().filter_map(review_files));
         items.extend(card.exercises.iter().filter_map(review_signatures));
+        items.extend(review_upload(row, card));
         items.extend(review_withholding(scorer.class, card));
         if let Some(number) = row.attempt {
             let choice = scorer.choice(student);
@@ -280,6 +282,21 @@ fn review_files(exercise: &ExerciseScore) -> Option<Attention> {
         Concern::Ignored,
         format!("{id}: {}", misplaced.message.text),
     ))
+}
+
+/// Returns a remark for each note of `card` about work that may not have been graded, if the
+/// student lost points. The status `empty` already gives these notes as its reason.
+fn review_upload(row: &Row<'_>, card: &Scorecard) -> Vec<Attention> {
+    let has_lost_points = card.exercises.iter().any(|it| it.percentage < Points::FULL);
+    if !has_lost_points || row.status == Status::Empty {
+        return Vec::new();
+    }
+
+    card.notes
+        .iter()
+        .filter(|note| is_about_ungraded_work(note))
+        .map(|note| Attention::new(Concern::Ignored, &note.text))
+        .collect()
 }
 
 /// Returns a remark if the student has changed a public signature, so that the tests get a value of

@@ -667,6 +667,7 @@ note-completed = { $exercise }: the upload was laid over the starter. From the u
 note-single-exercise = only { $exercise } counts in this mark, because its folder was given; grade the parent folder for all exercises
 note-no-exercise = no exercise was found in the submission: put each exercise in a folder named after it, as in `{ $example }/src/`
 note-other-exercises = the submission holds { $found }, but none of the exercises to grade, such as { $example }; check that it is for this assignment
+note-unassigned-code = this code was not graded, because no folder names its exercise: { $files }; put each exercise in a folder named after it, as in `{ $example }/src/`
 note-other-package = { $exercise }: graded `{ $folder }`, but its Cargo.toml names { $other }; if it holds that exercise, rename the folder
 note-chosen-folder = { $exercise }: graded `{ $folder }` and ignored { $others }
 note-renamed-folder = { $exercise }: graded the folder `{ $folder }`

@@ -673,6 +673,7 @@ note-completed = { $exercise } : le rendu a été complété par le code de dép
 note-single-exercise = seul { $exercise } compte dans cette note, car son dossier a été indiqué ; corrigez le dossier parent pour tous les exercices
 note-no-exercise = aucun exercice dans le rendu : placez chaque exercice dans un dossier à son nom, par exemple `{ $example }/src/`
 note-other-exercises = le rendu contient { $found }, mais aucun des exercices à corriger, comme { $example } ; vérifiez qu'il correspond à ce devoir
+note-unassigned-code = ce code n'a pas été corrigé, car aucun dossier ne nomme son exercice : { $files } ; placez chaque exercice dans un dossier à son nom, par exemple `{ $example }/src/`
 note-other-package = { $exercise } : dossier corrigé : `{ $folder }`, mais son Cargo.toml nomme { $other } ; s'il contient cet exercice, renommez le dossier
 note-chosen-folder = { $exercise } : dossier corrigé : `{ $folder }` ; ignoré : { $others }
 note-renamed-folder = { $exercise } : dossier corrigé : `{ $folder }`

@@ -60,9 +60,9 @@ pub(super) fn contents(folder: &Path) -> Contents {
     let src = folder.join("src");
     if folder.is_symlink() {
         Contents::Empty
-    } else if has_rust_file(&src, 2) || has_declared_root(folder) {
+    } else if find_rust_file(&src, 2).is_some() || has_declared_root(folder) {
         Contents::Crate
-    } else if src.symlink_metadata().is_ok() || has_rust_file(folder, 1) {
+    } else if src.symlink_metadata().is_ok() || find_rust_file(folder, 1).is_some() {
         Contents::Partial
     } else {
         Contents::Empty
@@ -86,16 +86,18 @@ fn has_declared_root(folder: &Path) -> bool {
         .any(|root| !root.starts_with("src/") && folder.join(root).is_file())
 }
 
-/// Returns whether there is a visible `.rs` file at most `max_depth` levels below `folder`.
-fn has_rust_file(folder: &Path, max_depth: usize) -> bool {
+/// Returns the name of the first visible `.rs` file at most `max_depth` levels below `folder`.
+pub(super) fn find_rust_file(folder: &Path, max_depth: usize) -> Option<String> {
     let entries = WalkDir::new(folder)
         .follow_root_links(false)
         .min_depth(1)
-        .max_depth(max_depth);
-    entries.into_iter().flatten().any(|entry| {
-        let name = entry.file_name().to_string_lossy();
-        name.ends_with(".rs") && !name.starts_with('.')
-    })
+        .max_depth(max_depth)
+        .sort_by_file_name();
+    entries
+        .into_iter()
+        .flatten()
+        .map(|entry| entry.file_name().to_string_lossy().into_owned())
+        .find(|name| name.ends_with(".rs") && !name.starts_with('.'))
 }
 
 /// Returns the exercise that a folder's `name` refers to, and how well the name matches. If several

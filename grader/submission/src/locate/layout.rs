@@ -177,6 +177,35 @@ impl Layout {
         }
     }
 
+    /// Adds a note if one of the `graded` exercises has no code, while the upload has Rust files
+    /// outside all `candidates`, the folders that may hold an exercise.
+    pub(super) fn note_unassigned_code(&mut self, graded: &[ExerciseId], candidates: &[&Folder]) {
+        let has_code = |id: &ExerciseId| self.with_code.iter().any(|folder| folder.holds(id));
+        let Some(missing) = graded.iter().find(|id| !has_code(id)) else {
+            return;
+        };
+
+        let used = BTreeSet::from_iter(candidates.iter().map(|folder| Path::new(&folder.name)));
+        let mut files = Vec::new();
+        for folder in &self.unassigned {
+            let name = Path::new(&folder.name);
+            let is_in_candidate = name.ancestors().any(|outer| used.contains(outer));
+            if !is_in_candidate && let Some(file) = identify::find_rust_file(&folder.path, 1) {
+                files.push(format!("`{}`", name.join(file).display()));
+            }
+        }
+        if files.is_empty() {
+            return;
+        }
+
+        truncate(&mut files, MAX_NAMED);
+        self.notes.push(msg!(
+            "note-unassigned-code",
+            files = files.join(", "),
+            example = missing.as_str()
+        ));
+    }
+
     /// Adds the note for an upload without any of the `graded` exercises.
     pub(super) fn explain_emptiness(&mut self, graded: &[ExerciseId]) {
         let example = graded.first().map_or("exNN", ExerciseId::as_str);
@@ -193,6 +222,19 @@ impl Layout {
         };
         self.notes.push(note);
     }
+}
+
+/// Returns whether a `note` on an upload says that some of the student's work may have been left
+/// out, or graded as another exercise.
+pub fn is_about_ungraded_work(note: &Message) -> bool {
+    const IDS: [&str; 5] = [
+        "note-bad-archive",
+        "note-many-archives",
+        "note-other-package",
+        "note-unassigned-code",
+        "note-unreadable",
+    ];
+    note.id.as_deref().is_some_and(|id| IDS.contains(&id))
 }
 
 /// Formats the first few folder names for a message.

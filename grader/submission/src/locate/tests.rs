@@ -122,6 +122,26 @@ fn skipped_siblings_are_reported() {
 }
 
 #[test]
+fn unassigned_code_is_reported_only_if_an_exercise_is_missing() {
+    let files = [
+        "ex00/src/lib.rs",
+        "ex01.rs",
+        "ex77/src/lib.rs",
+        "notes/a.md",
+        "ring/src/lib.rs",
+    ];
+    let root = folder(&files.map(|name| (name, CODE)));
+
+    let notes = find(root.path(), &[]).notes;
+    assert_eq!(notes.len(), 1);
+    assert_eq!(notes[0].args["files"].text, "`ex01.rs`, `ring/src/lib.rs`");
+    assert_eq!(notes[0].args["example"].text, "ex01");
+    assert!(is_about_ungraded_work(&notes[0]));
+
+    assert_eq!(find(root.path(), &["ex00"]).notes, []);
+}
+
+#[test]
 fn nested_archives_are_opened_but_folders_take_precedence() {
     let inner = zip(&[("src\\lib.rs", CODE)]);
     let outer = tar_gz(&[("ex00.zip", &inner), ("ex01.ZIP", &inner)]);

@@ -336,3 +336,31 @@ fn work_beside_src_needs_attention() {
     let report = site.run("grade in/ada -e ex26").expect(0).stdout;
     assert!(report.contains("`lib.rs` was not"), "{report}");
 }
+
+#[test]
+fn work_that_no_folder_names_needs_attention() {
+    let site = Site::new();
+    for student in ["archive", "folder", "loose", "none"] {
+        site.submit(student, &broken(1));
+    }
+    site.write("in/archive/ex00.7z", "not extracted");
+    site.write("in/folder/clocks/src/lib.rs", broken(2));
+    site.write("in/loose/ex00.rs", broken(2));
+    site.write("in/none/notes/plan.md", "ex00 comes next.");
+
+    let command = "cohort in -o out -e ex00 -e ex26";
+    let listed = site.run(command).expect(0).stdout;
+
+    for name in ["`ex00.7z`", "`clocks/src/lib.rs`", "`ex00.rs`"] {
+        assert!(listed.contains(name), "{listed}");
+    }
+    assert_eq!(
+        site.grades("out", "id attention"),
+        [
+            "archive|ignored",
+            "folder|ignored",
+            "loose|ignored",
+            "none|"
+        ]
+    );
+}
