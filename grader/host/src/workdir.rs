@@ -4,7 +4,6 @@ use std::fs::{self, File};
 use std::io;
 use std::os::unix::fs::{MetadataExt, OpenOptionsExt, PermissionsExt};
 use std::path::{Path, PathBuf};
-use std::time::Duration;
 
 use judge::disk::remove_tree;
 use nix::fcntl::OFlag;
@@ -14,10 +13,8 @@ use super::permissions;
 
 /// The prefix of working directory names.
 const PREFIX: &str = "moulinette-";
-/// A file that stays locked while the directory is in use.
-const LOCK: &str = ".lock";
-/// A directory without a lock file is considered abandoned after this long.
-const STALE_AFTER: Duration = Duration::from_secs(3600);
+/// A file that marks a working directory, and stays locked while the directory is in use.
+const LOCK: &str = ".workdir-lock";
 
 /// A directory that is removed on drop, whatever jobs left in it.
 ///
@@ -114,7 +111,7 @@ impl Workdir {
 
 impl Drop for Workdir {
     fn drop(&mut self) {
-        // If this fails, the next grader tries again.
+        // A leftover directory must not fail a grading.
         let _ = remove_tree(&self.path);
     }
 }
@@ -182,23 +179,17 @@ fn remove_stale(parent: &Path) {
         };
 
         let is_ours = metadata.is_dir() && metadata.uid() == geteuid().as_raw();
-        if is_ours && is_abandoned(&entry.path(), &metadata) {
+        if is_ours && is_abandoned(&entry.path()) {
             let _ = remove_tree(&entry.path());
         }
     }
 }
 
-/// Returns whether no grader uses a working directory any more.
-fn is_abandoned(directory: &Path, metadata: &fs::Metadata) -> bool {
-    if let Ok(lock) = File::open(directory.join(LOCK)) {
-        return lock.try_lock().is_ok();
-    }
-
-    // A grader is creating or removing the directory, or was killed while doing so.
-    let Ok(modified) = metadata.modified() else {
-        return false;
-    };
-    modified.elapsed().is_ok_and(|age| age > STALE_AFTER)
+/// Returns whether `directory` is a working directory that no grader uses any more.
+///
+/// The name is no evidence, since users have folders such as `moulinette-handout`.
+fn is_abandoned(directory: &Path) -> bool {
+    File::open(directory.join(LOCK)).is_ok_and(|lock| lock.try_lock().is_ok())
 }
 
 #[cfg(test)]
@@ -256,18 +247,18 @@ mod tests {
         let stale = parent.path().join("moulinette-stale");
         fs::create_dir_all(stale.join("deep")).unwrap();
         fs::write(stale.join(LOCK), "").unwrap();
-        let other = parent.path().join("other-program");
-        let young = parent.path().join("moulinette-young");
-        let old = parent.path().join("moulinette-old");
-        for directory in [&other, &young, &old] {
-            fs::create_dir(directory).unwrap();
-        }
-        File::open(&old)
+
+        let users_folder = parent.path().join("moulinette-course");
+        fs::create_dir(&users_folder).unwrap();
+        fs::write(users_folder.join(".lock"), "").unwrap();
+        File::open(&users_folder)
             .unwrap()
-            .set_modified(std::time::SystemTime::now() - 2 * STALE_AFTER)
+            .set_modified(std::time::SystemTime::UNIX_EPOCH)
             .unwrap();
+
         let next = Workdir::create(parent.path()).unwrap();
-        assert!(!stale.exists() && !old.exists());
-        assert!(other.exists() && young.exists() && live.path().exists() && next.path().exists());
+
+        assert!(!stale.exists());
+        assert!(users_folder.exists() && live.path().exists() && next.path().exists());
     }
 }
