@@ -396,7 +396,9 @@ fn other_packages_of_a_checkout_are_not_copies_of_an_exercise() {
     let layout = locate(upload.path(), &course, &[], &[]).unwrap();
 
     assert_eq!(chosen(&layout), ["a/intro", "a/loops", "a/first"]);
-    assert_eq!(layout.notes, []);
+    // No note names a choice among copies. The only note is there because `from` is missing.
+    let notes = Vec::from_iter(layout.notes.iter().map(|note| note.id.as_deref()));
+    assert_eq!(notes, [Some("note-unassigned-code")]);
     assert!(layout.copies.values().all(|copies| copies.len() == 1));
 }
 

@@ -166,7 +166,7 @@ fn parts_merge_into_the_whole_class() {
     assert_eq!(a + b, 31);
     let gaps = site.run("merge a -o out").expect(70);
     assert!(
-        gaps.stdout.contains("pending: ") && gaps.stderr.contains(&format!("{b} of 31")),
+        gaps.stdout.contains("pending: ") && gaps.stderr.contains(&format!("work of {b} students")),
         "{gaps:?}"
     );
     site.run("merge a b -o out").expect(0);
