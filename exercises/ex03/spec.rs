@@ -19,6 +19,8 @@ fn exchange<C: CRDT>(left: &mut C, right: &mut C) {
 /// R1: timestamps are ordered by time, then by replica, and `increment` moves the time on.
 #[test]
 fn test_timestamp_order() {
+    assert_eq!(Timestamp::new(replica("B")).replica, "B");
+
     let mut stamp = Timestamp::new(replica("A"));
     assert_eq!(stamp.replica, "A");
     let before = stamp.clone();
