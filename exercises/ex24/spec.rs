@@ -177,8 +177,13 @@ fn test_names() {
     };
     assert!(format!("{:?}", [request.clone(), reply]).contains("client_id: 3"));
 
-    let narwhal = rust_bft::Narwhal::new(5, 6);
-    assert_eq!((narwhal.worker_id, narwhal.primary_id), (5, 6));
+    let themis = rust_bft::Themis::new(8, vec![7, 8]);
+    assert_eq!((themis.replica_id, themis.validators), (8, vec![7, 8]));
+
+    for (worker_id, primary_id) in [(5, 6), (2, 1)] {
+        let narwhal = rust_bft::Narwhal::new(worker_id, primary_id);
+        assert_eq!((narwhal.worker_id, narwhal.primary_id), (worker_id, primary_id));
+    }
 }
 
 /// R13, R15: four honest replicas execute what their primary proposes. Here messages reach

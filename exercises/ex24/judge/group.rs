@@ -12,14 +12,15 @@ struct Execution {
 }
 
 /// Returns the logs that changed in a step.
-fn changed_logs(response: &Response) -> &[(ReplicaId, Log)] {
+pub fn changed_logs(response: &Response) -> &[(ReplicaId, Log)] {
     match response {
         Response::deliver(logs) | Response::replay(logs) | Response::deliver_all(logs) | Response::lie(logs) => logs,
         _ => &[],
     }
 }
 
-fn has_request(log: &Log, request_id: RequestId) -> bool {
+/// Returns whether `log` has the request under any number.
+pub fn has_request(log: &Log, request_id: RequestId) -> bool {
     log.iter().any(|(_, executed)| *executed == request_id)
 }
 

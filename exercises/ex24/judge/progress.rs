@@ -5,6 +5,7 @@
 use ex24_protocol::{Message, Response, Script, Traitors, steps::*};
 use judge::Progress;
 
+use crate::judge::group::{changed_logs, has_request};
 use crate::judge::messages::{FIRST, FOUR, PRIMARY};
 use crate::judge::traitors::{ALL, traitor_proposes, traitor_votes};
 
@@ -16,12 +17,11 @@ pub fn group_executes() -> Progress<'static, Script> {
         script.push(deliver_all());
     }
 
-    let complaint = "nothing is executed although all replicas vote alike";
-    Progress::new(
-        &script,
-        complaint,
-        |response| matches!(response, Response::lie(logs) | Response::deliver_all(logs) if !logs.is_empty()),
-    )
+    let complaint = "the request is not executed although all replicas vote for it";
+    Progress::new(&script, complaint, |response| {
+        let logs = changed_logs(response);
+        logs.iter().any(|(_, log)| has_request(log, FIRST.request_id))
+    })
 }
 
 /// Requires that the primary of view 0 proposes a request.
