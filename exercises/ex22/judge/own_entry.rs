@@ -13,7 +13,9 @@ const PORTS: Range<u16> = 1..9999;
 /// heartbeat than ever before.
 pub fn address_change_increases_the_heartbeat(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![3 => Just(round()), 2 => Just(own())];
-    let moves = (PORTS, vec(step, 1..8), PORTS).prop_map(|(first_port, steps, second_port)| {
+    let moves = (PORTS, vec(step, 1..8), PORTS).prop_map(|(first_port, steps, distance)| {
+        // The ports must differ even after shrinking, or the counterexample would show no change.
+        let second_port = first_port + distance;
         [vec![announce(first_port)], steps, vec![own(), announce(second_port)]].concat()
     });
 
