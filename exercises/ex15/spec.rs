@@ -276,8 +276,8 @@ async fn test_silent_member() {
 }
 
 /// Returns a manager that has heard from `other`, and has then held a bully election.
-async fn after_election(local: NodeId, other: NodeId) -> ClusterManager {
-    let mut manager = ClusterManager::new(local, ClusterConfig::default());
+async fn after_election(local: NodeId, other: NodeId, config: ClusterConfig) -> ClusterManager {
+    let mut manager = ClusterManager::new(local, config);
     try_to_join(&manager).await;
     manager.on_heartbeat(other);
     manager.trigger_election().await;
@@ -290,22 +290,31 @@ const HIGHEST: NodeId = NodeId(u64::MAX - 1000);
 /// R8: the highest member wins its election.
 #[tokio::test]
 async fn test_trigger_election() {
-    let manager = after_election(HIGHEST, NodeId(2)).await;
-    assert_eq!(manager.leader(), Some(HIGHEST));
+    for local in [HIGHEST, NodeId(HIGHEST.0 - 1)] {
+        let manager = after_election(local, NodeId(2), ClusterConfig::default()).await;
+        assert_eq!(manager.leader(), Some(local));
+    }
 }
 
 /// R8: a member does not take the lead over a higher member.
 #[tokio::test]
 async fn test_manager_yields_to_a_higher_member() {
-    let manager = after_election(NodeId(2), NodeId(7)).await;
+    let manager = after_election(NodeId(2), NodeId(7), ClusterConfig::default()).await;
     assert_ne!(manager.leader(), Some(NodeId(2)));
 }
 
 /// R8: once there is a leader, the local node has a part of the shards.
 #[tokio::test]
 async fn test_my_shards() {
-    let manager = after_election(HIGHEST, NodeId(2)).await;
+    let manager = after_election(HIGHEST, NodeId(2), ClusterConfig::default()).await;
     assert!((4..64).contains(&manager.my_shards().len()));
+
+    let three_shards = ClusterConfig {
+        num_shards: 3,
+        ..ClusterConfig::default()
+    };
+    let manager = after_election(HIGHEST, NodeId(2), three_shards).await;
+    assert!(manager.my_shards().len() <= 3);
 }
 
 /// R11: the probes are plain data.

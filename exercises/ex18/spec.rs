@@ -29,6 +29,15 @@ fn test_message_with_key() {
     assert_eq!(msg.key, Some("partition-key".into()));
 }
 
+/// R1: `with_key` changes neither the topic nor the payload.
+#[test]
+fn test_with_key_keeps_the_message() {
+    let message = Message::new("orders", b"two books".to_vec()).with_key("customer-7");
+    assert_eq!(message.topic, "orders");
+    assert_eq!(message.payload, b"two books");
+    assert_eq!(message.key, Some("customer-7".into()));
+}
+
 /// R1: there are two patterns.
 #[test]
 fn test_delivery_patterns() {
@@ -38,10 +47,11 @@ fn test_delivery_patterns() {
     assert!(matches!(pubsub, DeliveryPattern::PubSub));
 }
 
-/// R2: the default configuration has `earliest` and no group.
+/// R2: a new configuration has its address, `earliest` and no group.
 #[test]
 fn test_kafka_config_defaults() {
-    let config = KafkaConfig::new("localhost:9092");
+    let config = KafkaConfig::new("broker:9093");
+    assert_eq!(config.bootstrap_servers, "broker:9093");
     assert_eq!(config.group_id, None);
     assert_eq!(config.auto_offset_reset, "earliest");
 }

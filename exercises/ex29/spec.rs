@@ -131,6 +131,13 @@ async fn test_dns_simulation_answers() {
     assert!(!dns.discover_a("web").await.unwrap().is_empty());
 }
 
+/// R6: `kubernetes_dns` uses both of its arguments.
+#[test]
+fn test_kubernetes_dns_of_another_service() {
+    let dns_name = DnsServiceDiscovery::kubernetes_dns("mail", "staging");
+    assert_eq!(dns_name, "mail.staging.svc.cluster.local");
+}
+
 /// R7: unified discovery invents nothing, and reports each DNS endpoint as `host:port`.
 #[tokio::test]
 async fn test_unified_discovery_reports_its_backends() {

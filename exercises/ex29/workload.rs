@@ -8,7 +8,7 @@ use runner::aio::{Flavor, Runtime};
 
 runner::workloads! { put_and_get }
 
-/// Writes and reads 16 of `size` keys. Returns the number found.
+/// Writes and reads 16 of `size` keys. Returns the number of reads that give the written value.
 fn put_and_get(size: usize) -> Work {
     let runtime = Runtime::new(Flavor::Paused);
     let keys: Vec<_> = (0..size).map(|key| format!("key-{key:05}")).collect();
@@ -23,8 +23,9 @@ fn put_and_get(size: usize) -> Work {
         runtime.block_on(async {
             let mut found = 0;
             for key in keys.iter().step_by(size / 16) {
-                assert!(client.kv_put(key, b"value").await.is_ok(), "`kv_put` failed");
-                found += u64::from(matches!(client.kv_get(key).await, Ok(Some(_))));
+                let written = key.as_bytes();
+                assert!(client.kv_put(key, written).await.is_ok(), "`kv_put` failed");
+                found += u64::from(matches!(client.kv_get(key).await, Ok(Some(read)) if read == written));
             }
             found
         })
