@@ -23,7 +23,13 @@ const DATA: [&str; 2] = ["templates/", "tests/submissions/"];
 const TOP_LEVEL: &str = "CHANGELOG.md CONTRIBUTING.md Cargo.lock Cargo.toml Dockerfile LICENSE POLICY.md README.md \
     SECURITY.md clippy.toml docs exercises findings grader reference rubrics rustfmt.toml templates tests";
 
-/// Returns the files that git tracks, or all files outside a git checkout.
+/// Returns whether a relative path lies in an entry that is allowed at the top level.
+fn is_in_allowed_entry(path: &Path) -> bool {
+    let is_hidden = path.to_string_lossy().starts_with('.');
+    is_hidden || TOP_LEVEL.split(' ').any(|name| path.starts_with(name))
+}
+
+/// Returns the files that git tracks. If git cannot list them, returns those of [`walk`].
 fn files() -> Vec<String> {
     let listed = Command::new("git")
         .args(["ls-files", "-z"])
@@ -45,8 +51,12 @@ fn files() -> Vec<String> {
     files
 }
 
+/// Returns all files in the allowed entries. Without git, any other entry may be the user's own,
+/// such as the `scorecard.json` that the README's first command writes.
 fn walk() -> Vec<String> {
-    let shown = |entry: &walkdir::DirEntry| entry.depth() != 1 || entry.file_name() != "target";
+    let shown = |entry: &walkdir::DirEntry| {
+        entry.depth() != 1 || is_in_allowed_entry(Path::new(entry.file_name()))
+    };
     let entries = walkdir::WalkDir::new(repository())
         .follow_links(true)
         .into_iter()
@@ -229,12 +239,7 @@ fn the_solutions_of_the_variants_apply_to_their_starters() {
 #[test]
 fn the_top_level_has_no_stray_entries() {
     let mut stray = files();
-    stray.retain(|file| {
-        !file.starts_with('.')
-            && !TOP_LEVEL
-                .split(' ')
-                .any(|name| Path::new(file).starts_with(name))
-    });
+    stray.retain(|file| !is_in_allowed_entry(Path::new(file)));
     assert_none(&stray, "move these into an existing top-level folder");
 }
 
