@@ -27,16 +27,19 @@ impl Grader {
     /// Returns the key under which the results for `sources` are cached.
     pub fn cache_key(&self, package: &Package, sources: &Sources, scope: &Scope) -> Key {
         let unsupported = self.unsupported(package);
-        // The sandbox's layers are part of the key. For example, a result obtained on the host's
-        // own loopback network must not reach a scorecard that does not record this fact.
         let layers = isolation::active_layers(&self.env.sandbox);
+        // A result obtained on the host's own loopback network must not reach a scorecard that does
+        // not record this fact. The active layers are the same with and without that network.
+        let network = package.exercise.network;
+        let lacks_network = isolation::missing_network(&self.env.sandbox, network).is_some();
+        let host = format!("{unsupported:?} {layers:?} {lacks_network}");
+
         // A handout cannot compare a submission's signatures with the reference's.
         let is_handout = self.env.course.handout().is_some();
         let options = &self.options;
         let mut rules = package.rubric.verdict_rules().clone();
         rules.retain(|id| scope.contains(id));
-        let settings =
-            format!("{scope:?} {rules:?} {options:?} {unsupported:?} {layers:?} {is_handout}");
+        let settings = format!("{scope:?} {rules:?} {options:?} {host} {is_handout}");
 
         // A partial upload is built with the starter's code, which the package's key leaves out.
         let mut sources = Cow::Borrowed(sources);

@@ -123,11 +123,14 @@ fn optional_network_needs_namespaces_only_for_work_with_sockets() {
     let listening =
         r#"pub fn answer() -> u8 { std::net::TcpListener::bind("127.0.0.1:0").unwrap(); 42 }"#;
     example.write("student/lists", &[("src/lib.rs", listening)]);
+    for options in ["student", arguments] {
+        let allowed = example.card(&format!("{options} --allow-host-loopback"));
+        allowed.assert_verdicts("answers=passed");
+    }
+
+    // The cache now has a result from the host's network, which this grading must not reuse.
     let ungraded = example.run(&format!("grade {arguments}")).expect(70);
     assert_contains(&ungraded.stdout, "--allow-host-loopback");
-
-    let allowed = example.card("student --allow-host-loopback");
-    allowed.assert_verdicts("answers=passed");
 }
 
 #[test]
