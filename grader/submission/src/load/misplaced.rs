@@ -1,9 +1,9 @@
 //! Reports *misplaced* files: files that are not graded but may hold the student's solution, such
 //! as `src/lib (1).rs`.
 //!
-//! Names say little, so a file is reported if it defines the same items as a graded file, and is
-//! not part of another Cargo package. The result is a note for the student and the instructor, and
-//! never changes a mark.
+//! Names say little, so a file is reported if it defines the same items as a graded file. Another
+//! Cargo package may be next week's lab, so its files are reported only beside an untouched starter.
+//! The result is a note for the student and the instructor, and never changes a mark.
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -39,8 +39,10 @@ type Files = BTreeMap<String, String>;
 /// Searches one upload for files that are not graded but may hold the student's solution, such as
 /// `src/lib (1).rs`.
 pub(super) struct Search<'a> {
-    /// The Rust files outside all exercises, by their path in the upload.
+    /// The Rust files outside all exercises and Cargo packages, by their path in the upload.
     outside: Files,
+    /// The Rust files of the Cargo packages that hold no exercise, by their path in the upload.
+    in_other_packages: Files,
     limits: &'a LoadLimits,
     /// The remaining size limits for extracting the archives that are found inside exercise
     /// folders.
@@ -48,11 +50,9 @@ pub(super) struct Search<'a> {
 }
 
 impl<'a> Search<'a> {
-    /// Prepares the search of one upload, by reading the Rust files that belong to no exercise and
-    /// to no unrelated Cargo package. `layout` says which folders of the upload hold exercises.
+    /// Prepares the search of one upload, by reading the Rust files that belong to no exercise.
+    /// `layout` says which folders of the upload hold exercises.
     pub(super) fn new(layout: &Layout, limits: &'a LoadLimits) -> Self {
-        // The unassigned folders hold no exercise. If such a folder has a Cargo package and was
-        // matched to no exercise, it is an unrelated project.
         let mut other_packages = BTreeSet::new();
         for folder in &layout.unassigned {
             if folder.label.is_none() && package_name(&folder.path).is_some() {
@@ -64,15 +64,25 @@ impl<'a> Search<'a> {
             ancestors.any(|outer| other_packages.contains(outer))
         };
 
-        let outside = layout
+        let (package_folders, plain_folders): (Vec<&Folder>, Vec<&Folder>) = layout
             .unassigned
             .iter()
-            .filter(|folder| !is_in_other_package(folder))
-            .flat_map(|folder| read_loose_files(folder, limits))
-            .take(limits.files)
-            .collect();
+            .partition(|folder| is_in_other_package(folder));
+        let read_folders = |folders: Vec<&Folder>| -> Files {
+            folders
+                .into_iter()
+                .flat_map(|folder| read_loose_files(folder, limits))
+                .take(limits.files)
+                .collect()
+        };
+
+        // Any two programs resemble each other, since both define `main`.
+        let mut in_other_packages = read_folders(package_folders);
+        in_other_packages.retain(|_, text| !defines_main(text));
+
         Self {
-            outside,
+            outside: read_folders(plain_folders),
+            in_other_packages,
             limits,
             budget: RefCell::default(),
         }
@@ -101,9 +111,14 @@ impl<'a> Search<'a> {
         let graded_texts = find_modules(sources, &targets);
         let mut reported = 0;
 
+        let mut outside = self.outside.clone();
+        if is_untouched_starter(&graded_texts, exercise) {
+            outside.extend(self.in_other_packages.clone());
+        }
+
         // The candidates are the Rust files and archives in the folder, and the Rust files outside
         // all exercises. Graded files and the crate's data files are skipped.
-        for (path, text) in self.read_candidates(folder) {
+        for (path, text) in self.read_candidates(folder, outside) {
             if graded_texts.contains_key(&path) || sources.assets.contains_key(&path) {
                 continue;
             }
@@ -168,26 +183,25 @@ impl<'a> Search<'a> {
             .collect()
     }
 
-    /// Returns the path and the text of each Rust file or archive in `folder`, followed by the Rust
-    /// files outside all exercises. All paths are relative to `folder`, so the paths of the outside
+    /// Returns the path and the text of each Rust file or archive in `folder`, followed by the
+    /// `outside` files. All returned paths are relative to `folder`, so the paths of the outside
     /// files start with `../`.
-    fn read_candidates(&self, folder: &Folder) -> impl Iterator<Item = (String, String)> {
+    fn read_candidates(
+        &self,
+        folder: &Folder,
+        outside: Files,
+    ) -> impl Iterator<Item = (String, String)> {
         let package = package_name(&folder.path);
         let inside = read_files(&folder.path, self.limits.depth, package, self.limits);
         let inside = inside.take(self.limits.files);
 
         // If the upload itself is the exercise, nothing is outside it.
-        let outside_count = if folder.depth == 0 {
-            0
-        } else {
-            self.outside.len()
-        };
+        let outside_count = if folder.depth == 0 { 0 } else { outside.len() };
         let to_upload = "../".repeat(folder.depth);
-        let outside = self
-            .outside
-            .iter()
+        let outside = outside
+            .into_iter()
             .take(outside_count)
-            .map(move |(path, text)| (format!("{to_upload}{path}"), text.clone()));
+            .map(move |(path, text)| (format!("{to_upload}{path}"), text));
 
         inside.chain(outside)
     }
@@ -231,6 +245,24 @@ fn find_original<'a>(path: &str, text: &str, graded: &'a Files, entry: &'a str) 
         }
     }
     None
+}
+
+/// Returns whether each `graded` file has the same code as the starter's file of that path.
+fn is_untouched_starter(graded: &Files, exercise: &Exercise) -> bool {
+    graded.iter().all(|(path, text)| {
+        let Some(bytes) = exercise.starter.files.get(path) else {
+            return false;
+        };
+        code_lines(text).eq(code_lines(&String::from_utf8_lossy(bytes)))
+    })
+}
+
+/// Returns the lines of `text` without line comments, which differ in a translated starter.
+fn code_lines(text: &str) -> impl Iterator<Item = &str> {
+    text.lines()
+        .filter_map(|line| line.split("//").next())
+        .map(str::trim)
+        .filter(|code| !code.is_empty())
 }
 
 fn defines_main(text: &str) -> bool {

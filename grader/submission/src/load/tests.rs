@@ -247,3 +247,34 @@ fn files_of_other_packages_are_not_reported_as_misplaced() {
     ];
     assert_eq!(misplaced(STARTER, &unpacked_twice), ["ex00/src/lib.rs"]);
 }
+
+#[test]
+fn work_in_another_package_is_reported_only_beside_an_untouched_starter() {
+    let mut course = course();
+    let starter = BTreeMap::from([("src/lib.rs".to_owned(), STARTER.as_bytes().to_vec())]);
+    let exercise = course.get_mut(&id("ex00")).expect("an exercise");
+    exercise.starter.files = starter.into();
+
+    let translated = format!("/// La moyenne.\n{STARTER}");
+    let begun = STARTER.replacen("todo!()", "", 1);
+    for (graded, other, is_reported) in [
+        (STARTER, WORK, true),
+        (&translated, WORK, true),
+        (&begun, WORK, false),
+        (STARTER, "pub fn other() {}", false),
+    ] {
+        let root = TempDir::new().expect("a folder");
+        write(&root, "ex00/Cargo.toml", b"package.name = 'ex00'");
+        write(&root, "ex00/src/lib.rs", graded.as_bytes());
+        write(&root, "mine/Cargo.toml", b"package.name = 'mine'");
+        write(&root, "mine/src/lib.rs", other.as_bytes());
+
+        let limits = LoadLimits::default();
+        let submission = read(root.path(), &course, &[], &[], &limits).expect("a directory");
+        let LoadOutcome::Received(sources) = &submission.exercises[&id("ex00")] else {
+            panic!("ex00 was not loaded");
+        };
+        let has_finding = sources.findings.iter().any(|it| it.rule == MISPLACED_ENTRY);
+        assert_eq!(has_finding, is_reported, "{graded} beside {other}");
+    }
+}
