@@ -10,6 +10,10 @@ use toml::de::DeValue;
 
 use super::file_schemas;
 
+/// The remedy for a budget's limit in any other place.
+pub(super) const BUDGET_LIMIT_ADVICE: &str =
+    "the limit of a budget belongs in the rubric, in `[budget_limits]`";
+
 /// Returns the JSON schema of `F`, with every subschema written out in place of a reference.
 pub(super) fn schema<F: JsonSchema>() -> Value {
     let settings = SchemaSettings::default().with(|settings| settings.inline_subschemas = true);
@@ -24,9 +28,7 @@ pub(super) fn schema<F: JsonSchema>() -> Value {
 pub(crate) fn advise(document: &DeValue<'_>, own_schema: &Value, offset: usize) -> Option<String> {
     let key = undeclared_key(document, own_schema, offset)?;
     if key == "limit" {
-        return Some(
-            "the limit of a budget belongs in the rubric, in `[budget_limits]`".to_owned(),
-        );
+        return Some(BUDGET_LIMIT_ADVICE.to_owned());
     }
 
     let own_places = places(own_schema, "", key);

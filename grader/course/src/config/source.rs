@@ -58,7 +58,8 @@ pub(super) fn parse<F: DeserializeOwned + JsonSchema, T>(
     };
 
     for error in &syntax_errors {
-        let remedy = "correct the TOML; strings are quoted, and each key is given once";
+        let remedy =
+            "correct the TOML; quote strings, write decimals as `2.5`, and give each key once";
         source.push(error.span(), error.message(), remedy);
     }
 
@@ -228,7 +229,11 @@ impl Source<'_> {
             Some(properties) => properties.keys().map(String::as_str).collect(),
             None => Vec::new(),
         };
-        let fallback = format!("remove it; valid keys: `{}`", valid_keys.join("`, `"));
+        let fallback = if key.starts_with("budget/") {
+            keys::BUDGET_LIMIT_ADVICE.to_owned()
+        } else {
+            format!("remove it; valid keys: `{}`", valid_keys.join("`, `"))
+        };
         let remedy = suggest(key, &valid_keys, &fallback);
         self.report(path, format!("unknown key `{key}`"), &remedy);
 

@@ -262,6 +262,7 @@ fn rubric_errors_name_their_line() {
         &[
             ("ex07", "ex08", "file name"),
             ("60.5", "-1", "negative"),
+            ("60.5", "60,5", "write decimals as `2.5`"),
             ("60.5", "33.333", "two decimals"),
             ("2.0", "nan", "finite"),
             ("2.0", "-1", "negative"),
@@ -372,6 +373,7 @@ fn misplaced_keys_are_told_where_they_belong() {
                 "`critical` belongs at the top",
             ),
             ("bonus = true", "pass_mark = 50", "belongs in course.toml"),
+            ("bonus = true", "'budget/parse-time' = 2", "[budget_limits]"),
             (
                 "bonus = true",
                 "cpu_ms = 50",
