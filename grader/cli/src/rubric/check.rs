@@ -41,10 +41,9 @@ pub(super) fn run(common: &Common) -> Result<String, CliError> {
     config::check_assignments(&course.label(path), &settings, &known).map_err(Invalid)?;
     check_lints(&course, &catalog, common)?;
 
-    // Warn of settings that are valid, but probably unintended: checks worth no points, overridden
-    // due dates, hidden results without a due date to wait for, dropped marks of unequal weight,
-    // checks that no assignment counts, and lints with many points.
+    // Warn of settings that are valid, but probably unintended.
     let mut warnings = point_warnings(&catalog);
+    warnings.extend(pass_mark_warning(rules.pass_mark));
     warnings.extend(date_warnings(rules));
     warnings.extend(withholding_warning(rules));
     warnings.extend(drop_warnings(rules));
@@ -353,6 +352,21 @@ fn point_warnings(catalog: &Catalog) -> Vec<String> {
     warnings
 }
 
+/// Returns a warning if the pass mark looks like a fraction, such as 0.5 for half of the points.
+fn pass_mark_warning(pass_mark: Points) -> Option<String> {
+    let percent = pass_mark.number();
+    let looks_like_fraction = 0.0 < percent && percent < 1.0;
+    if !looks_like_fraction {
+        return None;
+    }
+
+    let intended = pass_mark.hundredths();
+    Some(format!(
+        "`pass_mark` in course.toml is a percentage, so students pass with {percent} % of the \
+         points; write `{intended}` for {intended} %"
+    ))
+}
+
 /// Returns a warning for each exercise whose own due date replaces several due dates at once: the
 /// dates of several assignments, or the dates of the sections of a class.
 ///
@@ -431,6 +445,15 @@ fn wrap(text: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn fraction_as_pass_mark_is_warned_of() {
+        let warning = |number| pass_mark_warning(Points::rounded(number));
+
+        assert!(warning(0.55).unwrap().contains("write `55` for 55 %"));
+        assert_eq!(warning(0.0), None);
+        assert_eq!(warning(50.0), None);
+    }
 
     #[test]
     fn replacing_the_dates_of_sections_is_warned_of() {
