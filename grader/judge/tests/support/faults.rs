@@ -25,7 +25,7 @@ pub enum Fault {
     AbortOnce,
     /// Calls itself without end.
     Recurse,
-    /// Uses all memory.
+    /// Uses up the address space.
     Hoard,
     /// Leaves a small file in the working directory.
     Litter,
@@ -112,7 +112,8 @@ pub fn inject(how: Fault) {
         Fault::Hoard => {
             let mut hoard: Vec<Vec<u8>> = Vec::new();
             loop {
-                hoard.push(black_box(vec![1; 8 << 20]));
+                // Writing to the pages could use up the CPU limit first.
+                hoard.push(black_box(Vec::with_capacity(8 << 20)));
             }
         }
         Fault::Litter => leave_file(64 << 10),
