@@ -726,6 +726,7 @@ files-unreadable-manifest = cannot read the manifest: { $reason }
 files-unreadable-entry = cannot read the entry file: { $reason }
 files-no-entry = the entry file `{ $entry }` is missing (found { $found }); put the exercise's public items there
 files-no-source = no Rust file in the exercise's folder or its `src/`
+files-misplaced-crate = `{ $entry }` was graded, and `{ $path }` was not; if the work is in `{ $folder }`, move the contents of that folder to `src`
 files-misplaced-entry = `{ $entry }` was graded, and `{ $path }` was not; if the work is in `{ $path }`, move it to `{ $entry }`
 files-broken-program = the program `{ $program }` does not compile: { $error }
 files-renamed-entry = this file was used as the crate root in place of `{ $entry }`

@@ -732,6 +732,7 @@ files-unreadable-manifest = impossible de lire le manifeste : { $reason }
 files-unreadable-entry = impossible de lire le fichier d'entrée : { $reason }
 files-no-entry = le fichier d'entrée `{ $entry }` manque (trouvé : { $found }) ; placez-y les éléments publics de l'exercice
 files-no-source = aucun fichier Rust dans le dossier de l'exercice ou son `src/`
+files-misplaced-crate = `{ $entry }` a été noté, mais pas `{ $path }` ; si le travail est dans `{ $folder }`, déplacez le contenu de ce dossier vers `src`
 files-misplaced-entry = `{ $entry }` a été noté, mais pas `{ $path }` ; si le travail est dans `{ $path }`, déplacez-le vers `{ $entry }`
 files-broken-program = le programme `{ $program }` ne compile pas : { $error }
 files-renamed-entry = ce fichier a servi de racine de la crate à la place de `{ $entry }`

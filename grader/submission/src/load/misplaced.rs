@@ -2,8 +2,8 @@
 //! as `src/lib (1).rs`.
 //!
 //! Names say little, so a file is reported if it defines the same items as a graded file. Another
-//! Cargo package may be next week's lab, so its files are reported only beside an untouched starter.
-//! The result is a note for the student and the instructor, and never changes a mark.
+//! Cargo package may hold other coursework, so that package is searched only if the graded files
+//! equal the starter. The result is a note for the student and the instructor, and changes no mark.
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -24,6 +24,7 @@ use crate::targets::Targets;
 use moulinette_host::workdir::Workdir;
 use moulinette_model::exercise::Exercise;
 use moulinette_model::locale::msg;
+use moulinette_model::message::Message;
 use moulinette_model::verdict::MISPLACED_ENTRY;
 
 /// Maximum number of files that are reported for one exercise.
@@ -40,7 +41,7 @@ type Files = BTreeMap<String, String>;
 /// `src/lib (1).rs`.
 pub(super) struct Search<'a> {
     /// The Rust files outside all exercises and Cargo packages, by their path in the upload.
-    outside: Files,
+    in_plain_folders: Files,
     /// The Rust files of the Cargo packages that hold no exercise, by their path in the upload.
     in_other_packages: Files,
     limits: &'a LoadLimits,
@@ -76,13 +77,9 @@ impl<'a> Search<'a> {
                 .collect()
         };
 
-        // Any two programs resemble each other, since both define `main`.
-        let mut in_other_packages = read_folders(package_folders);
-        in_other_packages.retain(|_, text| !defines_main(text));
-
         Self {
-            outside: read_folders(plain_folders),
-            in_other_packages,
+            in_plain_folders: read_folders(plain_folders),
+            in_other_packages: read_folders(package_folders),
             limits,
             budget: RefCell::default(),
         }
@@ -111,14 +108,13 @@ impl<'a> Search<'a> {
         let graded_texts = find_modules(sources, &targets);
         let mut reported = 0;
 
-        let mut outside = self.outside.clone();
-        if is_untouched_starter(&graded_texts, exercise) {
-            outside.extend(self.in_other_packages.clone());
-        }
+        // A program would resemble the program of every other package, since both define `main`.
+        let is_program = graded_texts.get(entry).is_some_and(|it| defines_main(it));
+        let with_other_packages = !is_program && is_untouched_starter(&graded_texts, exercise);
 
         // The candidates are the Rust files and archives in the folder, and the Rust files outside
         // all exercises. Graded files and the crate's data files are skipped.
-        for (path, text) in self.read_candidates(folder, outside) {
+        for (path, text) in self.read_candidates(folder, with_other_packages) {
             if graded_texts.contains_key(&path) || sources.assets.contains_key(&path) {
                 continue;
             }
@@ -138,11 +134,7 @@ impl<'a> Search<'a> {
                 continue;
             };
 
-            let message = msg!(
-                "files-misplaced-entry",
-                path = path.as_str(),
-                entry = original
-            );
+            let message = advise_move(&path, original);
             sources.findings.push(note(MISPLACED_ENTRY, &path, message));
             reported += 1;
             if reported == MAX_REPORTED {
@@ -183,28 +175,47 @@ impl<'a> Search<'a> {
             .collect()
     }
 
-    /// Returns the path and the text of each Rust file or archive in `folder`, followed by the
-    /// `outside` files. All returned paths are relative to `folder`, so the paths of the outside
+    /// Returns the path and the text of each Rust file or archive in `folder`, followed by the Rust
+    /// files outside all exercises. All paths are relative to `folder`, so the paths of the outside
     /// files start with `../`.
-    fn read_candidates(
-        &self,
-        folder: &Folder,
-        outside: Files,
-    ) -> impl Iterator<Item = (String, String)> {
-        let package = package_name(&folder.path);
-        let inside = read_files(&folder.path, self.limits.depth, package, self.limits);
-        let inside = inside.take(self.limits.files);
+    fn read_candidates(&self, folder: &Folder, with_other_packages: bool) -> Vec<(String, String)> {
+        let only_package = package_name(&folder.path).filter(|_| !with_other_packages);
+        let inside = read_files(&folder.path, self.limits.depth, only_package, self.limits);
+        let mut candidates = Vec::from_iter(inside.take(self.limits.files));
 
         // If the upload itself is the exercise, nothing is outside it.
-        let outside_count = if folder.depth == 0 { 0 } else { outside.len() };
-        let to_upload = "../".repeat(folder.depth);
-        let outside = outside
-            .into_iter()
-            .take(outside_count)
-            .map(move |(path, text)| (format!("{to_upload}{path}"), text));
+        if folder.depth == 0 {
+            return candidates;
+        }
 
-        inside.chain(outside)
+        let mut outside = Vec::from_iter(&self.in_plain_folders);
+        if with_other_packages {
+            outside.extend(&self.in_other_packages);
+        }
+
+        let to_upload = "../".repeat(folder.depth);
+        for (path, text) in outside {
+            candidates.push((format!("{to_upload}{path}"), text.clone()));
+        }
+        candidates
     }
+}
+
+/// Returns the advice for the ungraded file at `path`, which resembles the graded file `original`.
+fn advise_move(path: &str, original: &str) -> Message {
+    // A file of another crate may need the other modules of that crate.
+    if let Some((other_crate, _)) = path.rsplit_once("/src/")
+        && original.starts_with("src/")
+    {
+        let folder = format!("{other_crate}/src");
+        return msg!(
+            "files-misplaced-crate",
+            path = path,
+            entry = original,
+            folder = folder
+        );
+    }
+    msg!("files-misplaced-entry", path = path, entry = original)
 }
 
 /// Returns the path of the `graded` file of which an ungraded file, with this `path` and `text`,
@@ -257,7 +268,8 @@ fn is_untouched_starter(graded: &Files, exercise: &Exercise) -> bool {
     })
 }
 
-/// Returns the lines of `text` without line comments, which differ in a translated starter.
+/// Returns the trimmed part of each line before any `//`, unless that part is empty. A translated
+/// starter has the same such lines as the original.
 fn code_lines(text: &str) -> impl Iterator<Item = &str> {
     text.lines()
         .filter_map(|line| line.split("//").next())

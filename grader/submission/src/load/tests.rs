@@ -257,24 +257,36 @@ fn work_in_another_package_is_reported_only_beside_an_untouched_starter() {
 
     let translated = format!("/// La moyenne.\n{STARTER}");
     let begun = STARTER.replacen("todo!()", "", 1);
-    for (graded, other, is_reported) in [
-        (STARTER, WORK, true),
-        (&translated, WORK, true),
-        (&begun, WORK, false),
-        (STARTER, "pub fn other() {}", false),
+    let with_main = format!("{WORK}fn main() {{}}");
+    for (graded, package, other, folder_to_move) in [
+        (STARTER, "mine", WORK, Some("../mine/src")),
+        (STARTER, "mine", with_main.as_str(), Some("../mine/src")),
+        (STARTER, "ex00/mine", WORK, Some("mine/src")),
+        (translated.as_str(), "mine", WORK, Some("../mine/src")),
+        (begun.as_str(), "mine", WORK, None),
+        (STARTER, "mine", "fn main() {}", None),
     ] {
         let root = TempDir::new().expect("a folder");
         write(&root, "ex00/Cargo.toml", b"package.name = 'ex00'");
         write(&root, "ex00/src/lib.rs", graded.as_bytes());
-        write(&root, "mine/Cargo.toml", b"package.name = 'mine'");
-        write(&root, "mine/src/lib.rs", other.as_bytes());
+        write(
+            &root,
+            &format!("{package}/Cargo.toml"),
+            b"package.name = 'mine'",
+        );
+        write(&root, &format!("{package}/src/lib.rs"), other.as_bytes());
 
         let limits = LoadLimits::default();
         let submission = read(root.path(), &course, &[], &[], &limits).expect("a directory");
         let LoadOutcome::Received(sources) = &submission.exercises[&id("ex00")] else {
             panic!("ex00 was not loaded");
         };
-        let has_finding = sources.findings.iter().any(|it| it.rule == MISPLACED_ENTRY);
-        assert_eq!(has_finding, is_reported, "{graded} beside {other}");
+
+        let finding = sources
+            .findings
+            .iter()
+            .find(|it| it.rule == MISPLACED_ENTRY);
+        let advised = finding.map(|it| it.message.args["folder"].text.as_str());
+        assert_eq!(advised, folder_to_move, "{graded} beside {other}");
     }
 }
