@@ -43,7 +43,8 @@ pub(super) fn run(common: &Common) -> Result<String, CliError> {
 
     // Warn of settings that are valid, but probably unintended.
     let mut warnings = point_warnings(&catalog);
-    warnings.extend(pass_mark_warning(rules.pass_mark));
+    warnings.extend(fraction_warning("pass_mark", rules.pass_mark));
+    warnings.extend(fraction_warning("critical_cap", rules.critical_cap));
     warnings.extend(date_warnings(rules));
     warnings.extend(withholding_warning(rules));
     warnings.extend(drop_warnings(rules));
@@ -352,17 +353,18 @@ fn point_warnings(catalog: &Catalog) -> Vec<String> {
     warnings
 }
 
-/// Returns a warning if the pass mark looks like a fraction, such as 0.5 for half of the points.
-fn pass_mark_warning(pass_mark: Points) -> Option<String> {
-    let percent = pass_mark.number();
+/// Returns a warning if the percentage `key` of course.toml looks like a fraction, such as 0.5.
+fn fraction_warning(key: &str, value: Points) -> Option<String> {
+    let percent = value.number();
     let looks_like_fraction = 0.0 < percent && percent < 1.0;
     if !looks_like_fraction {
         return None;
     }
 
-    let intended = pass_mark.hundredths();
+    // The fraction 0.5 has 50 hundredths, and stands for 50 %.
+    let intended = value.hundredths();
     Some(format!(
-        "`pass_mark` in course.toml is a percentage, so students pass with {percent} % of the \
+        "`{key}` in course.toml is a percentage, so `{percent}` means {percent} % of the \
          points; write `{intended}` for {intended} %"
     ))
 }
@@ -448,7 +450,7 @@ mod tests {
 
     #[test]
     fn fraction_as_pass_mark_is_warned_of() {
-        let warning = |number| pass_mark_warning(Points::rounded(number));
+        let warning = |number| fraction_warning("pass_mark", Points::rounded(number));
 
         assert!(warning(0.55).unwrap().contains("write `55` for 55 %"));
         assert_eq!(warning(0.0), None);
