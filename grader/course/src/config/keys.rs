@@ -10,7 +10,7 @@ use toml::de::DeValue;
 
 use super::file_schemas;
 
-/// The remedy for a budget's limit in any other place.
+/// The remedy for a budget's limit outside `[budget_limits]`.
 pub(super) const BUDGET_LIMIT_ADVICE: &str =
     "the limit of a budget belongs in the rubric, in `[budget_limits]`";
 

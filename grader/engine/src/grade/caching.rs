@@ -28,8 +28,8 @@ impl Grader {
     pub fn cache_key(&self, package: &Package, sources: &Sources, scope: &Scope) -> Key {
         let unsupported = self.unsupported(package);
         let layers = isolation::active_layers(&self.env.sandbox);
-        // A result obtained on the host's own loopback network must not reach a scorecard that does
-        // not record this fact. The active layers are the same with and without that network.
+        // A grading without `--allow-host-loopback` must not reuse a result from the host's network.
+        // That option changes no active layer, but decides whether the exercise lacks its network.
         let network = package.exercise.network;
         let lacks_network = isolation::missing_network(&self.env.sandbox, network).is_some();
         let host = format!("{unsupported:?} {layers:?} {lacks_network}");

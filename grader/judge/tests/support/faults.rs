@@ -112,7 +112,7 @@ pub fn inject(how: Fault) {
         Fault::Hoard => {
             let mut hoard: Vec<Vec<u8>> = Vec::new();
             loop {
-                // Writing to the pages could use up the CPU limit first.
+                // Only reserve the memory, because writing to it could use up the CPU limit first.
                 hoard.push(black_box(Vec::with_capacity(8 << 20)));
             }
         }
