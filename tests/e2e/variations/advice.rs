@@ -16,7 +16,7 @@ use proc_macro2::{TokenStream, TokenTree};
 use syn::visit::{self, Visit};
 use tempfile::TempDir;
 
-use crate::support::{Outcome, PROGRAM, cache, finish, repository, scratch};
+use crate::support::{Outcome, PROGRAM, accessible_dir, finish, repository};
 
 /// The commands that a message may spell out, since they need nothing of the current run. The
 /// crates that lie below `advise!` use them.
@@ -261,7 +261,7 @@ struct Shell(TempDir);
 
 impl Shell {
     fn new() -> Self {
-        let shell = Self(scratch());
+        let shell = Self(accessible_dir());
         shell.write_crate("starters", "0");
         shell.write_crate("solutions", "2 * n");
         shell.write(
@@ -304,7 +304,7 @@ impl Shell {
             .env("PATH", path)
             .env("COLUMNS", "60")
             .env_remove("RUSTC");
-        command.env("MOULINETTE_CACHE", cache().join("advice"));
+        command.env("MOULINETTE_CACHE", self.0.path().join("cache"));
         finish(command)
     }
 
