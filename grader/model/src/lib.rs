@@ -34,6 +34,7 @@ pub mod message;
 pub mod points;
 pub mod progress;
 pub mod reason;
+pub mod removed;
 pub mod repetition;
 pub mod result;
 pub mod rubric;

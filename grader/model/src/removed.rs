@@ -1,0 +1,38 @@
+//! The keys, commands and options that version 4.0 has removed, each with its replacement.
+
+/// Each row has names, and the advice for a user who still writes one of the names.
+///
+/// A key is named by its dotted path without array indices. A command starts with `moulinette`, and
+/// an option starts with `--`.
+const REMOVED: &[(&[&str], &str)] = &[
+    (
+        &["moulinette term"],
+        "total the marks in your LMS or in a spreadsheet (see docs/lms.md)",
+    ),
+    (
+        &["late.exercises"],
+        "put the exercise into an `[[assignment]]` with its own `due`",
+    ),
+    (
+        &["assignment.sections"],
+        "give the section's students their date in the roster's column `due`",
+    ),
+    (
+        &["moulinette merge", "--partition"],
+        "grade the class with one `cohort`, and add `--tasks` to use a Slurm cluster",
+    ),
+    (
+        &["moulinette diff"],
+        "compare scorecards with `grade --baseline`, or preview a class's changes with `rescore`",
+    ),
+    (&["moulinette policy"], "use `show --policy`"),
+];
+
+/// Returns what to use in place of `name`, or `None` if `name` was not removed.
+///
+/// `name` is a key such as `assignment.sections`, a command such as `moulinette term`, or an option
+/// such as `--partition`.
+pub fn replacement(name: &str) -> Option<&'static str> {
+    let (_, advice) = REMOVED.iter().find(|(names, _)| names.contains(&name))?;
+    Some(advice)
+}
