@@ -32,6 +32,7 @@ mod built_solution;
 mod candidates;
 mod cargo_config;
 mod cases;
+mod contest;
 mod counts;
 mod crate_copy;
 mod crates;
@@ -51,7 +52,6 @@ mod oracle;
 mod pairing;
 mod partners;
 mod private_crates;
-mod problem;
 mod rename;
 mod settings;
 mod standalone_manifest;
@@ -64,8 +64,7 @@ mod work_in_tests;
 
 use counts::Counts;
 pub use error::{
-    AdoptError, CrateError, ExistingError, FullMarksCause, HostError, ProblemError, TestsError,
-    TrialError,
+    AdoptError, CrateError, ExistingError, FullMarksCause, HostError, TestsError, TrialError,
 };
 use existing::Existing;
 pub use existing::{RECORD, Update};
@@ -82,7 +81,7 @@ pub struct Inputs<'a> {
     /// The folder of the crates that students start from. If this is `None`, students get empty
     /// crates.
     pub starters: Option<&'a Path>,
-    /// The folder of the solution crates or of problem packages.
+    /// The folder of the solution crates.
     pub solutions: &'a Path,
     /// The folder with the tests to grade. If this is `None`, each solution's own tests are graded.
     pub tests: Option<&'a Path>,

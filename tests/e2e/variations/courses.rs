@@ -35,7 +35,6 @@ mod lints;
 mod mutants;
 mod output;
 mod partial;
-mod problems;
 mod programs;
 mod projects;
 mod reasons;

@@ -6,7 +6,6 @@
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
 
 use fs_err as fs;
 use walkdir::DirEntry;
@@ -15,8 +14,7 @@ use super::crates::{Cargo, Crate};
 use super::error::CrateError;
 use super::file_tree::{relative, walk};
 use super::partners::Role;
-use super::problem::{self, Problem};
-use super::{AdoptError, Inputs, Summary};
+use super::{AdoptError, Inputs, Summary, contest};
 use moulinette_course::manifest::Manifest;
 
 /// The crates that were found, by role. They are not paired yet.
@@ -53,7 +51,6 @@ impl Candidates {
             found.starters = search(root, &exercise_roots, cargo, summary)?;
         }
         found.solutions = search(&solutions_root, &exercise_roots, cargo, summary)?;
-        found.add_problems(&solutions_root, cargo, summary)?;
         if let Some(root) = &tests_root {
             found.tests = search(root, &exercise_roots, cargo, summary)?;
         }
@@ -78,35 +75,6 @@ impl Candidates {
             found.separate_solutions(inputs.solutions)?;
         }
         Ok(found)
-    }
-
-    /// Adds a solution for each problem package at or below `root`. A package that cannot be
-    /// converted is skipped, and noted in `summary`.
-    fn add_problems(
-        &mut self,
-        root: &Path,
-        cargo: &mut Cargo,
-        summary: &mut Summary,
-    ) -> Result<(), AdoptError> {
-        for package in problem::find_packages(root)? {
-            let mut crates = self.solutions.iter();
-            if crates.any(|outer| outer.has_as_data(&package)) {
-                continue;
-            }
-
-            // Unlike a crate, a package that is the searched folder is known by that folder's name.
-            let base = root.parent().filter(|_| package == root).unwrap_or(root);
-            let folder = relative(&problem::without_extension(&package), base);
-            match convert(&package, cargo) {
-                Ok(converted) => self.solutions.push(Crate {
-                    folder,
-                    ..converted
-                }),
-                Err(error) if error.is_input_fault() => summary.leave_out(&folder, error),
-                Err(error) => return Err(error),
-            }
-        }
-        Ok(())
     }
 
     /// Fails if no solution was found, or if a folder of starters was given and none was found.
@@ -178,19 +146,10 @@ fn is_named_after_any(candidate: &Crate, others: &[&Crate], role: Role) -> bool 
         .any(|other| other.dir != candidate.dir && names.is_named_after(other.names(), role))
 }
 
-/// Returns the crate that is made from a problem `package`.
-fn convert(package: &Path, cargo: &mut Cargo) -> Result<Crate, AdoptError> {
-    let problem = Problem::read(package)?;
-    let described = cargo.describe(&fs::canonicalize(problem.folder.path())?)?;
-    Ok(Crate {
-        problem: Some(Arc::new(problem)),
-        ..described
-    })
-}
-
 fn canonical_folder(path: &Path) -> Result<PathBuf, AdoptError> {
     match path.canonicalize() {
-        Ok(folder) if folder.is_dir() || problem::is_package(&folder) => Ok(folder),
+        Ok(folder) if folder.is_dir() => Ok(folder),
+        Ok(path) if contest::is_package(&path) => Err(CrateError::ContestPackage { path }.into()),
         _ => {
             let path = path.to_owned();
             Err(CrateError::NotAFolder { path }.into())
@@ -201,30 +160,28 @@ fn canonical_folder(path: &Path) -> Result<PathBuf, AdoptError> {
 /// Returns the crates at or below `root`, without entering the `excluded` folders.
 ///
 /// A crate that cargo cannot read is skipped, and `summary` records the reason. If that crate is
-/// `root` itself, the search fails instead.
+/// `root` itself, the search fails instead. The search also fails if it finds a contest package.
 fn search(
     root: &Path,
     excluded: &[&Path],
     cargo: &mut Cargo,
     summary: &mut Summary,
 ) -> Result<Vec<Crate>, AdoptError> {
-    // The submissions in a problem package may be crates, but are no exercises.
-    let is_searched = |entry: &DirEntry| {
-        let path = entry.path();
-        let is_in_package = path.parent().is_some_and(problem::is_package);
-        path.is_dir() && !excluded.contains(&path) && !is_in_package
-    };
+    let is_searched = |entry: &DirEntry| !excluded.contains(&entry.path());
 
     let mut crates: Vec<Crate> = Vec::new();
     for entry in walk(root, is_searched) {
         let path = entry?.into_path();
+        if contest::is_package(&path) && !is_test_data(&path, &crates) {
+            return Err(CrateError::ContestPackage { path }.into());
+        }
+
         let Ok(manifest) = fs::read_to_string(path.join("Cargo.toml")) else {
             continue;
         };
         let dir = fs::canonicalize(&path)?;
 
-        let is_test_data = crates.iter().any(|outer| outer.has_as_data(&dir));
-        if is_test_data || is_virtual(&manifest) {
+        if is_test_data(&dir, &crates) || is_virtual(&manifest) {
             continue;
         }
 
@@ -240,6 +197,11 @@ fn search(
         }
     }
     Ok(crates)
+}
+
+/// Returns whether `path` belongs to the test data of one of the `crates`.
+fn is_test_data(path: &Path, crates: &[Crate]) -> bool {
+    crates.iter().any(|outer| outer.has_as_data(path))
 }
 
 /// Returns whether `manifest` is valid TOML without a `[package]` table, like the manifest of a

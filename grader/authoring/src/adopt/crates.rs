@@ -3,7 +3,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::env;
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
 
 use cargo_metadata::{Dependency, Metadata, MetadataCommand, Package, Target};
 use fs_err as fs;
@@ -11,7 +10,6 @@ use fs_err as fs;
 use super::error::{CrateError, HostError};
 use super::file_tree::{read_files_except, relative};
 use super::partners::{Names, Role};
-use super::problem::Problem;
 use super::{AdoptError, Files};
 use moulinette_compile::kit::Original;
 use moulinette_course::rust::{modules::parent, tokens::compact};
@@ -29,8 +27,6 @@ pub(super) struct Crate {
     /// The folders of the members of that workspace.
     pub(super) members: BTreeSet<PathBuf>,
     pub(super) package: Package,
-    /// The problem package from which this crate was made, if any.
-    pub(super) problem: Option<Arc<Problem>>,
 }
 
 /// The crates of one exercise.
@@ -250,7 +246,6 @@ impl Cargo {
                 workspace: metadata.workspace_root.clone().into(),
                 members: members.clone(),
                 package,
-                problem: None,
             };
             self.crates.insert(member.dir.clone(), member);
         }

@@ -139,68 +139,17 @@ pub enum CrateError {
         /// The Cargo package name of the dependency.
         package: String,
     },
-    /// A problem package cannot become a crate.
-    #[error(transparent)]
-    Problem(ProblemError),
-}
-
-/// The reason why a problem package of a programming contest cannot be adopted.
-#[derive(Debug, thiserror::Error)]
-pub enum ProblemError {
-    /// A file of the package cannot be parsed.
-    #[error("`{path}` is invalid: {reason}")]
-    Invalid {
-        /// The file's path in the package.
-        path: String,
-        /// The parser's message.
-        reason: String,
-    },
-    /// Judging the problem takes more than running a program on an input.
-    #[error("not supported: {feature}")]
-    Unsupported {
-        /// The description of what the problem needs.
-        feature: String,
-    },
-    /// The package has a program that judges outputs.
+    /// A given folder is or contains a problem package of a programming contest.
     #[error(
-        "its own output validator (`{program}`) cannot be run; write it in Rust as `fn accept(input: \
-         &str, output: &str, expected: &str) -> bool`, in a file `checks.rs` beside the package's \
-         `data`, and adopt the package again"
+        "`{}` is a contest package, and adopting such packages was removed in version 4.0; replace \
+         the package by a crate with the solution in `src` and the test data in `cases` (see \
+         docs/programs.md)",
+        path.display()
     )]
-    Validator {
-        /// The path or the name of the validator.
-        program: String,
+    ContestPackage {
+        /// The folder or the archive of the package.
+        path: PathBuf,
     },
-    /// A flag for the default validator is unknown, or lacks its number.
-    #[error("the default validator would refuse its flag `{flag}`; correct or remove the flag")]
-    Flag {
-        /// The flag.
-        flag: String,
-    },
-    /// No accepted submission is written in Rust.
-    #[error("it has no solution in Rust; add one to `submissions/accepted`")]
-    NoRustSolution,
-    /// The package has no input.
-    #[error("it has no `.in` file in `data/sample` or `data/secret`")]
-    NoData,
-    /// The package has the faults with these messages.
-    #[error("{}", .0.join("\n"))]
-    Several(Vec<String>),
-}
-
-impl ProblemError {
-    pub(super) fn invalid(path: &str, reason: impl std::fmt::Display) -> Self {
-        Self::Invalid {
-            path: path.to_owned(),
-            reason: reason.to_string(),
-        }
-    }
-
-    pub(super) fn unsupported(feature: impl Into<String>) -> Self {
-        Self::Unsupported {
-            feature: feature.into(),
-        }
-    }
 }
 
 /// A fault in the tests that are to replace the tests of a solution.

@@ -6,7 +6,6 @@
 
 use std::collections::BTreeSet;
 use std::path::Path;
-use std::sync::Arc;
 
 use toml::Value;
 
@@ -18,7 +17,6 @@ use super::failures::Failures;
 use super::file_tree::read_files;
 use super::helper_crates::Helpers;
 use super::ids::Name;
-use super::problem::Problem;
 use super::settings::Settings;
 use super::starter_tests::StarterTests;
 use super::{
@@ -68,8 +66,6 @@ pub(super) struct NewExercise {
     /// The names of the items that students learn only from the starter's test files. The course
     /// keeps those files in the reference, so the statement lists the names.
     pub(super) names_in_tests: BTreeSet<String>,
-    /// The problem package from which the exercise was made, if any.
-    pub(super) problem: Option<Arc<Problem>>,
     description: Description,
 }
 
@@ -118,7 +114,7 @@ impl NewExercise {
         // elsewhere: the cases, and the template's copies of the graded tests.
         let differences =
             Differences::find(&pair.solution, &template.files, &reference.files, &work);
-        let mut cases = cases::take_if_program(&pair.solution, &mut template, &mut reference);
+        let cases = cases::take_if_program(&pair.solution, &mut template, &mut reference);
         let starter_tests = StarterTests::take(
             &mut template.files,
             &reference.files,
@@ -142,12 +138,6 @@ impl NewExercise {
         if let Some(readme) = shared_readme::read(pair, &template.files, &solution_files)? {
             description.shared_readme = readme.statement;
             readme_remark = Some(readme.remark);
-        }
-
-        if let Some(problem) = &pair.solution.problem {
-            settings.adopt_problem(problem);
-            description.adopt_problem(problem);
-            cases.remarks.extend(problem.remarks.iter().cloned());
         }
 
         // 6. Put every file at its path in the course. The copier also copies the path crates that
@@ -195,7 +185,6 @@ impl NewExercise {
             helpers: copier.helper_names,
             starter_tests,
             notes,
-            problem: pair.solution.problem.clone(),
             description,
         })
     }
@@ -205,10 +194,6 @@ impl NewExercise {
     pub(super) fn files(&self) -> Files {
         let id = &self.name.id;
         let mut files = self.copies.clone();
-
-        if let Some(checks) = self.problem.as_ref().and_then(|it| it.checks.clone()) {
-            files.insert(moulinette_course::checks::path(id), checks);
-        }
 
         let settings = self.exercise_toml();
         files.insert(format!("exercises/{id}/exercise.toml"), settings.into());

@@ -9,10 +9,8 @@ use sandbox::{Clock, Termination};
 use toml::{Table, Value};
 
 use super::crates::Crate;
-use super::problem::{DEFAULT_MEMORY_MIB, Problem};
 
 use moulinette_model::cargo_config::CargoConfig;
-use moulinette_model::comparison::CaseSettings;
 use moulinette_model::exercise::{Exercise, Module, Network, ProcessLimits};
 use moulinette_model::ids::CheckId;
 use moulinette_model::run_results::{CheckRecord, RunResults};
@@ -23,7 +21,7 @@ use moulinette_submission::policy::rules;
 const USUAL_CPU_MS: u64 = 10_000;
 /// The limit on the CPU time of a test if the solution is too slow for the usual limit, in
 /// milliseconds.
-pub(super) const RAISED_CPU_MS: u64 = 60_000;
+const RAISED_CPU_MS: u64 = 60_000;
 /// The usual CPU limit is kept only if code that is this many times slower than the solution would
 /// stay within the limit.
 const CPU_MARGIN: f64 = 10.0;
@@ -99,10 +97,6 @@ pub(super) struct Settings {
     allows: BTreeSet<&'static str>,
     /// Whether the solution or the starter uses sockets.
     network: bool,
-    /// The comparison of the cases, if the exercise is a problem package.
-    cases: CaseSettings,
-    /// Whether submissions are compiled with optimisation, as in a programming contest.
-    optimised: bool,
     /// Whether the solution has a build script.
     generated: bool,
     limits: ProcessLimits,
@@ -145,18 +139,6 @@ impl Settings {
         settings.limits.threads = USUAL_THREADS;
         settings.limits.compile_cpu_ms = USUAL_COMPILE_CPU_MS;
         settings
-    }
-
-    /// Takes the comparison and the limits of a problem package.
-    pub(super) fn adopt_problem(&mut self, problem: &Problem) {
-        self.cases = problem.comparison.clone();
-        self.optimised = true;
-
-        let stated = problem.limits;
-        // The solutions are timed under a generous limit.
-        self.limits.cpu_ms = RAISED_CPU_MS;
-        self.limits.memory_mib = stated.memory_mib.unwrap_or(DEFAULT_MEMORY_MIB);
-        self.limits.output_kib = stated.output_kib;
     }
 
     /// Permits `name`, which is `unsafe` or a module that the policy restricts, such as
@@ -295,12 +277,6 @@ impl Settings {
         Some(slowest.id.clone())
     }
 
-    /// Makes the settings of a problem package final, with this limit on CPU time.
-    pub(super) fn finish_problem(&mut self, cpu_ms: u64) {
-        self.is_final = true;
-        self.limits.cpu_ms = cpu_ms;
-    }
-
     /// Returns the limits to write into exercise.toml. Until the settings are final, the limits on
     /// disk space and compile time are tighter.
     fn written_limits(&self) -> ProcessLimits {
@@ -330,13 +306,6 @@ impl Settings {
         // The solution has a build script, which may generate code.
         if self.generated {
             keys.push(Key::new("", "generated", true));
-        }
-
-        if self.optimised {
-            keys.push(Key::new("", "optimised", true));
-        }
-        for (name, value) in Table::try_from(&self.cases).unwrap_or_default() {
-            keys.push(Key::new("cases", &name, value));
         }
 
         if !self.kinds.is_empty() {

@@ -139,14 +139,7 @@ async fn grade_solution_and_starter(
 
     // 7. Make the settings final. A CPU limit that the solution came close to is raised, since
     // students' code may be slower.
-    if let Some(problem) = &exercise.problem {
-        let search = problem.find_time_limit(grader, &course, package, &solution_checks);
-        let (cpu_ms, remarks) = search.await?;
-        exercise.settings.finish_problem(cpu_ms);
-        exercise.notes.case_remarks.extend(remarks);
-    } else {
-        counts.slowest = exercise.settings.finish_trials(&solution_checks);
-    }
+    counts.slowest = exercise.settings.finish_trials(&solution_checks);
     Ok(TrialOutcome::Passed(Box::new(counts)))
 }
 

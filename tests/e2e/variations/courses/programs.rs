@@ -5,7 +5,7 @@ use std::path::Path;
 
 use super::handouts::handout_command;
 use super::{Example, Graded, MANIFEST, course};
-use crate::support::{command, finish, scratch};
+use crate::support::{assert_contains, command, finish, run, scratch};
 
 /// Prints the sum of the numbers on each line, times its argument.
 const SUMS: &str = r#"
@@ -338,6 +338,65 @@ fn statement_and_public_cases_count_as_the_starter_in_marking() {
     assert!(starter["STATEMENT.md"].is_array(), "{starter}");
     assert!(starter["cases/one.stdout"].is_array(), "{starter}");
     assert!(!starter.to_string().contains("secret"), "{starter}");
+}
+
+#[test]
+fn optimised_program_is_judged_by_the_function_of_all_cases() {
+    let largest_factor = r#"fn main() {
+        assert!(!cfg!(debug_assertions));
+        let n: u32 = std::io::read_to_string(std::io::stdin()).unwrap().parse().unwrap();
+        println!("{}", (2..n).rfind(|d| n % d == 0).unwrap());
+    }"#;
+    let checks = "fn is_factor(input: &str, output: &str, _: &str) -> bool {
+        let n: u32 = input.parse().unwrap();
+        output.trim().parse().is_ok_and(|d: u32| 1 < d && d < n && n % d == 0)
+    }";
+    let program = [("src/main.rs", largest_factor)];
+    let course = course("optimised = true\ncases.accept = 'is_factor'", &program);
+    let files = [
+        ("checks.rs", checks),
+        ("cases/1.in", "15"),
+        ("cases/1.ans", "3"),
+    ];
+    course.write("course/exercises/lists", &files);
+
+    course.submit(&program).assert_verdicts("case/1=passed");
+
+    let endless = r#"fn main() { loop { print!("{}", "Again?\n".repeat(9999)) } }"#;
+    let graded = course.submit(&[("src/main.rs", endless)]);
+    graded.assert_verdicts("case/1=exhausted");
+    assert_contains(&graded.0.to_string(), "Again?");
+}
+
+#[test]
+fn contest_package_is_refused_and_no_course_is_written() {
+    let example = Example(scratch());
+    let solution = [("Cargo.toml", MANIFEST), ("src/main.rs", SUMS)];
+    example.write("kattis/sums", &[("problem.yaml", "")]);
+    example.write("kattis/sums/submissions/accepted/lists", &solution);
+    example.write("domjudge", &[("domjudge-problem.ini", "")]);
+
+    example.write("mixed/lists", &solution);
+    // A package in a crate's test data is not the reason for a refusal.
+    example.write("mixed/lists/tests/data", &[("problem.yaml", "")]);
+    let file = fs::File::create(example.path().join("mixed/sums.zip")).unwrap();
+    let mut archive = zip::ZipWriter::new(file);
+    let options = zip::write::SimpleFileOptions::default();
+    archive.start_file("sums/problem.yaml", options).unwrap();
+    archive.finish().unwrap();
+
+    for (solutions, package) in [
+        ("kattis", "kattis/sums"),
+        ("domjudge", "domjudge"),
+        ("mixed", "mixed/sums.zip"),
+        ("mixed/sums.zip", "mixed/sums.zip"),
+    ] {
+        let arguments = format!("new course course --solutions {solutions}");
+        let error = run(example.path(), &arguments).expect(2).stderr;
+
+        assert_contains(&error, &format!("{package}` is a contest package"));
+        assert!(!example.path().join("course").exists(), "{solutions}");
+    }
 }
 
 #[test]

@@ -7,7 +7,6 @@ use crate::adopt::crate_copy::CrateCopy;
 use crate::adopt::crates::{Crate, Pair};
 use crate::adopt::error::CrateError;
 use crate::adopt::partners::Role;
-use crate::adopt::problem::Problem;
 use moulinette_course::suite::test_work::TestWork;
 
 /// The root file of the empty library that a crate with nothing but tests gets.
@@ -45,19 +44,6 @@ impl Description {
             task_files: vec![entry.clone()],
             entry,
         })
-    }
-
-    /// Takes the title and the statement of a problem package.
-    pub(super) fn adopt_problem(&mut self, problem: &Problem) {
-        if let Some(title) = &problem.title {
-            self.title.clone_from(title);
-        }
-
-        // The format leaves the title out of the statement.
-        if let Some(statement) = &problem.statement {
-            let heading = format!("# {}\n\n", self.title);
-            self.shared_readme = Some([heading.as_bytes(), statement].concat());
-        }
     }
 
     /// Makes the statement ask for the test files of the `starter` in which students write code.

@@ -18,7 +18,7 @@ pub(in crate::adopt) struct Notes {
     pub(crate) overwritten_tests: Vec<String>,
     /// A line that says whether the README beside the crates is the statement.
     pub(crate) readme_remark: Option<String>,
-    /// The lines about the files of cases, and of a problem package, that were not taken as they are.
+    /// The lines about the files of cases that were not taken as they are.
     pub(crate) case_remarks: Vec<String>,
     /// Whether the exercise's crate of tests has doctests, which are not graded.
     pub(crate) drops_doctests: bool,

@@ -58,7 +58,7 @@ fn first_piece<'t>(outputs: &Outputs<'_>, text: &'t [u8]) -> &'t [u8] {
         return text;
     }
 
-    // Problem packages use `bytes`, and there only a whole token is a number.
+    // With `bytes`, only a whole token is a number.
     let length = match outputs.comparison.mode {
         Mode::Bytes => text.iter().take_while(|byte| !is_space(**byte)).count(),
         _ => numbers::measure_name(text).unwrap_or_else(|| numbers::measure_start(text)),
