@@ -10,12 +10,9 @@ use std::time::{Duration, Instant};
 
 use nix::sys::resource::{UsageWho, getrusage};
 use nix::sys::time::TimeVal;
-use nix::sys::wait::{Id, WaitPidFlag, waitid};
-use nix::time::{ClockId, clock_gettime};
 use nix::unistd::Pid;
 
 use crate::Result;
-use crate::trace::Split;
 
 /// The memory sampling interval. The kernel tracks the peak, so only the last interval is missed.
 const SAMPLE_INTERVAL: Duration = Duration::from_millis(10);
@@ -27,14 +24,10 @@ pub struct Usage {
     pub wall: f64,
     /// CPU time of all processes, in seconds.
     pub cpu: f64,
-    /// CPU time of the root process, in seconds.
-    pub own_cpu: f64,
     /// The largest resident size of the first process, MiB.
     pub own_memory: f64,
     /// Peak total resident size in MiB. Shared pages count once per process.
     pub memory: f64,
-    /// The time breakdown, for in-process measurements.
-    pub split: Option<Split>,
 }
 
 impl Usage {
@@ -79,7 +72,7 @@ pub fn measure(command: &mut Command) -> Result<(Usage, Output)> {
         .map_err(|error| format!("cannot start `{command:?}`: {error}"))?;
     let pid = Pid::from_raw(i32::try_from(child.id())?);
     let over = AtomicBool::new(false);
-    let (wall, own_cpu, (own_memory, memory)) = thread::scope(|scope| {
+    let (status, wall, (own_memory, memory)) = thread::scope(|scope| {
         let watch = scope.spawn(|| {
             let mut largest = 0.0_f64;
             let mut together = 0.0_f64;
@@ -96,25 +89,18 @@ pub fn measure(command: &mut Command) -> Result<(Usage, Output)> {
             }
             (largest, together)
         });
-        // Do not reap the process yet: its CPU clock is read below.
-        let ended = waitid(Id::Pid(pid), WaitPidFlag::WEXITED | WaitPidFlag::WNOWAIT);
+        let ended = child.wait();
         let wall = started.elapsed();
         over.store(true, Ordering::Relaxed);
         watch.thread().unpark();
-        let own_cpu = ClockId::pid_cpu_clock_id(pid)
-            .and_then(clock_gettime)
-            .map_or(0.0, |time| Duration::from(time).as_secs_f64());
         let largest = watch.join().unwrap_or_default();
-        ended.map(|_| (wall, own_cpu, largest))
+        ended.map(|status| (status, wall, largest))
     })?;
-    let status = child.wait()?;
     let used = Usage {
         wall: wall.as_secs_f64(),
         cpu: children()? - before,
-        own_cpu,
         own_memory,
         memory,
-        split: None,
     };
     let stdout = read(stdout)?;
     let stderr = read(stderr)?;

@@ -1,15 +1,14 @@
 //! Compares `cohort` on a generated class with a loop of `cargo test` and with other builds.
 
-use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
+use std::{env, fs};
 
 use clap::Args;
 use moulinette_cohort::random_seed;
 use moulinette_course::Course;
 use moulinette_host::scheduler::available_cpus;
 
-use crate::baseline::reset_cargo_settings;
 use crate::clock::{self, Usage};
 use crate::comparison::{self, Results};
 use crate::program::{Compared, Program};
@@ -293,4 +292,15 @@ fn cargo_test(workspace: &Path, seconds: &str) -> Command {
     ]);
     reset_cargo_settings(command.current_dir(workspace));
     command
+}
+
+/// Keeps `command` from inheriting settings, such as those of the cargo that started the benchmark.
+fn reset_cargo_settings(command: &mut Command) {
+    for (name, _) in env::vars_os() {
+        let text = name.to_string_lossy();
+        let prefixes = ["CARGO_", "RUSTFLAGS", "RUSTC", "RUST_BACKTRACE"];
+        if text != "CARGO_HOME" && prefixes.iter().any(|prefix| text.starts_with(prefix)) {
+            command.env_remove(name);
+        }
+    }
 }

@@ -8,15 +8,6 @@ use crate::clock::Usage;
 use crate::program::Program;
 use crate::{Result, print_table};
 
-/// The arguments that grade afresh and print a scorecard for [`Results::parse`].
-pub const GRADE: [&str; 5] = [
-    "grade",
-    "--quiet",
-    "--no-cache",
-    "--audience=instructor",
-    "--format=json",
-];
-
 /// The part of a scorecard that is compared. Older builds have these fields too.
 #[derive(PartialEq, Deserialize)]
 pub struct Results {

@@ -89,7 +89,7 @@ impl Compared {
 }
 
 /// Builds the grader in release mode, in the benchmark's target directory, and returns its path.
-pub fn build() -> Result<PathBuf> {
+fn build() -> Result<PathBuf> {
     let own = env::current_exe()?;
     let target = own
         .parent()

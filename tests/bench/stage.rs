@@ -1,14 +1,14 @@
-//! The benchmark's working directory: a copy of the course and a correct submission.
+//! The benchmark's working directory: a correct submission, from the embedded course.
 
 use std::fs;
 use std::path::{Path, PathBuf};
 
 use moulinette_course::Course;
-use toml::{Table, Value};
+use toml::Table;
 
 use crate::Result;
 
-/// The course and a perfect submission, as files.
+/// The course, and a perfect submission as files.
 pub struct Stage {
     /// The course embedded in the grader.
     pub course: Course,
@@ -19,8 +19,8 @@ pub struct Stage {
 }
 
 impl Stage {
-    /// Writes out the embedded course, so that edits to the checkout cannot affect a run.
-    pub fn write(work: &Path, wanted: &[String]) -> Result<Self> {
+    /// Writes the `perfect` samples of the `exercises` below `work`, as one submission.
+    pub fn write(work: &Path, exercises: &[String]) -> Result<Self> {
         let course = Course::embedded(moulinette::embedded())
             .with_samples(Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/..")))?;
         let perfect = |id: &str| {
@@ -29,15 +29,7 @@ impl Stage {
                 .next()
                 .is_some()
         };
-        let exercises: Vec<String> = match wanted {
-            [] => course
-                .entries("exercises")
-                .into_iter()
-                .filter(|id| perfect(id))
-                .collect(),
-            wanted => wanted.to_vec(),
-        };
-        if exercises.is_empty() || !exercises.iter().all(|id| perfect(id)) {
+        if !exercises.iter().all(|id| perfect(id)) {
             return Err(
                 "there must be a sample submission `perfect` of every exercise that is measured"
                     .into(),
@@ -49,7 +41,7 @@ impl Stage {
         let stage = Self {
             course,
             work: work.to_owned(),
-            exercises,
+            exercises: exercises.to_vec(),
         };
         if stage.submission().exists() {
             fs::remove_dir_all(stage.submission())?;
@@ -59,13 +51,6 @@ impl Stage {
                 &format!("tests/submissions/{id}/perfect"),
                 &stage.submission().join(id),
             )?;
-            stage.copy(
-                &format!("exercises/{id}"),
-                &stage.course_copy().join("exercises").join(id),
-            )?;
-        }
-        for runtime in ["grader/runner", "grader/judge"] {
-            stage.copy(runtime, &stage.course_copy().join(runtime))?;
         }
         Ok(stage)
     }
@@ -75,11 +60,6 @@ impl Stage {
         self.work.join("submission")
     }
 
-    /// The part of the course that cargo packages use.
-    pub fn course_copy(&self) -> PathBuf {
-        self.work.join("course")
-    }
-
     /// A manifest of the course.
     pub fn manifest(&self, path: &str) -> Result<Table> {
         Ok(self
@@ -87,21 +67,6 @@ impl Stage {
             .text(path)
             .ok_or_else(|| format!("the course has no {path}"))?
             .parse()?)
-    }
-
-    /// Returns the crates that the exercise allows.
-    pub fn allowed(&self, id: &str) -> Result<Vec<String>> {
-        let manifest = self.manifest(&format!("exercises/{id}/exercise.toml"))?;
-        let names = manifest
-            .get("crates")
-            .and_then(Value::as_array)
-            .map(Vec::as_slice)
-            .unwrap_or_default();
-        Ok(names
-            .iter()
-            .filter_map(Value::as_str)
-            .map(str::to_owned)
-            .collect())
     }
 
     /// Writes the files below a folder of the course into a directory.

@@ -4,5 +4,4 @@
 mod support;
 
 mod course;
-mod cycles;
 mod tidy;
