@@ -51,7 +51,7 @@ fn run() -> Result<()> {
     let course_folders: &[&str] = if has_course { &COURSE } else { &[] };
     fs::write(out.join("course.bin"), pack(root, course_folders)?)?;
 
-    // Copy the document that the command `policy` prints, in each language. `watch` makes cargo run
+    // Copy the document that `show --policy` prints, in each language. `watch` makes cargo run
     // this script again when the file changes.
     for policy in POLICIES {
         let source = root.join(policy);

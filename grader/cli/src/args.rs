@@ -1,7 +1,5 @@
 //! The list of commands. The arguments of each one are defined in its own module.
 
-use std::path::PathBuf;
-
 use clap::{CommandFactory, Parser, Subcommand};
 
 use crate::{
@@ -53,7 +51,7 @@ pub(crate) enum Command {
     Verify(verify::VerifyArgs),
     /// List the exercises and their concepts
     List,
-    /// Show the statement of an exercise
+    /// Show the statement of an exercise, or the rules for submissions
     #[command(mut_arg("positional", |arg| arg.help("The exercises, such as ex07")))]
     Show(catalog::ShowArgs),
     /// Read, comment on and mark the code of a graded class in a browser
@@ -64,20 +62,11 @@ pub(crate) enum Command {
     History(history::HistoryArgs),
     /// Combine graded classes into the marks of a term
     Term(term::TermArgs),
-    /// Compare two scorecards or two classes
-    Diff {
-        /// A JSON scorecard or a class directory
-        old: PathBuf,
-        /// The scorecard or class to compare it with
-        new: PathBuf,
-    },
     /// Export, validate or show rubrics
     Rubric {
         #[command(subcommand)]
         action: rubric::RubricAction,
     },
-    /// Print the rules that submissions must follow
-    Policy,
     /// Create a course repository with starter crates, or add exercises to one
     Init(init::InitArgs),
     /// Start a course of your own, adopt one that uses `cargo test`, or add an exercise
@@ -93,6 +82,7 @@ pub(crate) enum Command {
     /// Write a copy of the grader and the course without solutions, for students and CI
     Handout(handout::HandoutArgs),
     /// Convert sample submissions between patches and crates
+    #[command(hide = true)]
     Sample {
         #[command(subcommand)]
         action: sample::SampleAction,
@@ -117,7 +107,7 @@ impl Command {
         matches!(
             self,
             Self::List
-                | Self::Show(_)
+                | Self::Show(catalog::ShowArgs { policy: false, .. })
                 | Self::Rubric { .. }
                 | Self::Verify(_)
                 | Self::Sample { .. }
@@ -141,7 +131,6 @@ impl Command {
                 | Self::Rescore(_)
                 | Self::History(_)
                 | Self::Term(_)
-                | Self::Diff { .. }
                 | Self::Verify(_)
                 | Self::Kit { .. }
                 | Self::Handout(_)

@@ -1,8 +1,8 @@
-//! `moulinette list` and `moulinette show`: describe the exercises and assignments.
+//! `moulinette list` and `moulinette show`: describe the exercises, assignments and policy.
 
 use clap::Args;
 
-use super::{CliError, Common, Exit, output, report, selection, session};
+use super::{CliError, Common, Exit, Program, output, report, selection, session};
 use moulinette_authoring::statement;
 use moulinette_course::Course;
 use moulinette_course::catalog::{Catalog, Package};
@@ -24,6 +24,9 @@ pub struct ShowArgs {
     /// Also list the checks of each requirement
     #[arg(long)]
     checks: bool,
+    /// Print the rules that submissions must follow, in place of a statement
+    #[arg(long, conflicts_with_all = ["positional", "options", "checks"])]
+    pub(crate) policy: bool,
 }
 
 /// Runs the command `list`: prints the ID, title, summary, numbers of checks and topics of each
@@ -195,8 +198,14 @@ fn join_or_none(names: &[&str]) -> String {
     }
 }
 
-/// Shows the named exercises, or those of the selected assignment.
+/// Shows the named exercises, the exercises of the selected assignment, or the policy.
 pub(super) fn show(args: &ShowArgs, common: &Common) -> Result<Exit, CliError> {
+    // The policy is a part of the program, so it needs no course.
+    if args.policy {
+        output::print(Program::current().policy())?;
+        return Ok(Exit::Done);
+    }
+
     let named = &args.named.ids();
     if named.is_empty() && common.assignment.is_none() {
         return Err(CliError::Usage(format!(

@@ -16,7 +16,6 @@ pub const ROLES: [(&str, &[&str]); 3] = [
             "init",
             "list",
             "show",
-            "policy",
             "grade",
             "watch",
             "explain",
@@ -37,13 +36,12 @@ pub const ROLES: [(&str, &[&str]); 3] = [
             "rescore",
             "history",
             "term",
-            "diff",
             "similarity",
             "rubric",
             "kit",
         ],
     ),
-    ("course authors", &["new", "verify", "sample", "schema"]),
+    ("course authors", &["new", "verify", "schema"]),
 ];
 
 /// The number of columns before the description of a command in the list of commands.
@@ -184,10 +182,14 @@ mod tests {
         assert_eq!(grouped, visible);
     }
 
-    /// Returns the path of each visible command below `parent`, such as `["kit", "build"]`.
+    /// Returns the path of each command below `parent`, such as `["kit", "build"]`. Leaves out
+    /// `cohort-task`, which no user types.
     fn paths(parent: &Command) -> Vec<Vec<&str>> {
         let mut all = Vec::new();
-        for command in parent.get_subcommands().filter(|it| !it.is_hide_set()) {
+        for command in parent
+            .get_subcommands()
+            .filter(|it| it.get_name() != "cohort-task")
+        {
             let name = vec![command.get_name()];
             for rest in paths(command) {
                 all.push([name.clone(), rest].concat());

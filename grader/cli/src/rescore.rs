@@ -1,6 +1,5 @@
-//! The commands `rescore` and `diff`, which recompute and compare marks.
+//! The command `rescore`, which recomputes the marks of a class.
 
-use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
@@ -8,14 +7,12 @@ use clap::Args;
 use super::applied_course::GradingArgs;
 use super::class_folder::{self, Failures, SyncedFolder};
 use super::export::ExportArgs;
-use super::report::read_scorecard;
 use super::update::{self, UpdateArgs};
 use super::{CliError, Common, Exit, class_course, output, session};
 use moulinette_cohort::class::folder;
 use moulinette_cohort::{Class, CourseLink};
 use moulinette_course::catalog::read_rules;
 use moulinette_host::signals;
-use moulinette_report::diff::{self, Marks};
 use moulinette_report::sanitize;
 
 mod course_change;
@@ -198,34 +195,4 @@ fn rescore_class(dir: &Path, args: &RescoreArgs, common: &Common) -> Result<Exit
 
     // Fail if the work of any student is left without a mark.
     update::require_graded(ungraded_count, &class)
-}
-
-/// Returns the marks that the class in `dir` has recorded, by the student's ID.
-fn recorded_marks(dir: &Path) -> Result<BTreeMap<String, Marks>, CliError> {
-    let marks = Class::open(dir)?.state.marks.into_iter();
-    Ok(marks
-        .map(|(id, outcome)| (id.to_string(), outcome.marks))
-        .collect())
-}
-
-/// Prints the differences between two scorecards or two classes.
-pub(super) fn compare(old: &Path, new: &Path, common: &Common) -> Result<Exit, CliError> {
-    let text = if old.is_dir() && new.is_dir() {
-        diff::classes(&recorded_marks(old)?, &recorded_marks(new)?)
-    } else if old.is_dir() || new.is_dir() {
-        let other = if old.is_dir() { new } else { old }.display();
-        return Err(CliError::Usage(format!(
-            "`{other}` is not a directory; give two scorecards or two class directories"
-        )));
-    } else {
-        let old_card = read_scorecard(Some(old), common)?;
-        let new_card = read_scorecard(Some(new), common)?;
-
-        // A student's scorecard omits some criteria. If either scorecard is a student's, reduce the
-        // other to the same view, so that those criteria do not show up as differences.
-        let old_redacted = old_card.for_audience(new_card.audience);
-        let new_redacted = new_card.for_audience(old_redacted.audience);
-        diff::scorecards(&old_redacted, &new_redacted)
-    };
-    output::print(&text).map(|()| Exit::Done)
 }

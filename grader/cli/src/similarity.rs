@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use clap::Args;
 
 use super::{CliError, Common, Exit, class_course, handout, output, selection, session};
-use moulinette_cohort::similarity::{self, Options};
+use moulinette_cohort::similarity;
 use moulinette_cohort::{Class, SIMILARITY_FOLDER};
 use moulinette_model::ids::ExerciseId;
 
@@ -17,9 +17,6 @@ pub struct SimilarityArgs {
     /// Compare only these exercises [default: all graded ones]
     #[arg(long = "exercise", short, value_name = "ID")]
     exercises: Vec<ExerciseId>,
-    /// The number of pairs to show per exercise
-    #[arg(long, value_name = "N", default_value_t = 20, value_parser = clap::value_parser!(u16).range(1..))]
-    pairs: u16,
 }
 
 /// Runs the command `similarity`: compares the sources that a class has stored, and writes an HTML
@@ -48,16 +45,13 @@ pub(super) fn run(args: &SimilarityArgs, common: &Common) -> Result<Exit, CliErr
     // the exercises.
     let validated_exercises = selection::exercises(&course, &exercises, common)?;
 
-    let options = Options {
-        exercises: &validated_exercises,
-        pairs: args.pairs,
-    };
     let progress = |line: &str| {
         if !common.quiet {
             let _ = output::print(line);
         }
     };
-    similarity::write_report(&class, &course, &options, progress).map_err(CliError::failed)?;
+    similarity::write_report(&class, &course, &validated_exercises, progress)
+        .map_err(CliError::failed)?;
 
     let index = args.dir.join(SIMILARITY_FOLDER).join("index.html");
     output::print(&format!("wrote `{}`", index.display())).map(|()| Exit::Done)

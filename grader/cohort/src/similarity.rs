@@ -51,15 +51,6 @@ pub enum SimilarityError {
     Host(#[from] io::Error),
 }
 
-/// The settings of a comparison.
-#[derive(Debug)]
-pub struct Options<'a> {
-    /// The exercises to compare.
-    pub exercises: &'a [ExerciseId],
-    /// The maximum number of pairs per exercise.
-    pub pairs: u16,
-}
-
 /// The sources of one exercise that were compared for similarity, with the results.
 struct Compared {
     corpus: Corpus,
@@ -99,11 +90,12 @@ impl Compared {
 }
 
 /// Compares the uploads with each other and with the references, to find copied work, and replaces
-/// the class's similarity report. Calls `progress` with a one-line summary of each exercise.
+/// the class's similarity report. Calls `progress` with a one-line summary of each of the
+/// `exercises`.
 pub fn write_report(
     class: &Class,
     course: &Course,
-    options: &Options<'_>,
+    exercises: &[ExerciseId],
     progress: impl Fn(&str),
 ) -> Result<(), SimilarityError> {
     // The report is built next to its final place, so that a failure leaves the earlier one intact.
@@ -115,25 +107,19 @@ pub fn write_report(
     let copydetect = Copydetect::locate(scratch.path())?;
     let sources = scratch.path().join("sources");
 
-    let (corpora, uploads_without_sources) =
-        corpus::collect(class, course, options.exercises, &sources)?;
+    let (corpora, uploads_without_sources) = corpus::collect(class, course, exercises, &sources)?;
 
     let new_report = scratch.path().join("new");
     fs::create_dir(&new_report)?;
     let mut results = Vec::new();
     for corpus in corpora {
-        let comparison = copydetect.compare(&corpus, options.pairs)?;
+        let comparison = copydetect.compare(&corpus)?;
         let compared = Compared { corpus, comparison };
         compared.write_pairs(&new_report)?;
         progress(&compared.summarize());
         results.push(compared);
     }
-    let index = pages::index(
-        &results,
-        &uploads_without_sources,
-        options.pairs,
-        &class.state.time_zone(),
-    );
+    let index = pages::index(&results, &uploads_without_sources, &class.state.time_zone());
     fs::write(new_report.join("index.html"), index)?;
 
     // The earlier report is deleted with the scratch directory.

@@ -16,14 +16,7 @@ use serde::{Deserialize, Serialize};
 /// may not need `--course` and `--rubrics`.
 const ON_A_CLASS: [&str; 6] = ["mark", "cohort", "sync", "rescore", "history", "similarity"];
 /// The commands that read no course, or take the course as a positional argument.
-const WITHOUT_COURSE: [&str; 6] = [
-    "explain",
-    "report",
-    "diff",
-    "doctor",
-    "kit clean",
-    "new course",
-];
+const WITHOUT_COURSE: [&str; 5] = ["explain", "report", "doctor", "kit clean", "new course"];
 /// The commands that take `--rubrics`.
 const WITH_RUBRICS: [&str; 8] = [
     "grade",

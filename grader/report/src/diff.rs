@@ -1,14 +1,14 @@
-//! Describes the differences between two scorecards or two classes.
+//! Describes the differences between the old and the new marks of a class.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 
-use super::{escape, overall, sanitize, view};
+use super::{escape, sanitize, view};
 
-use moulinette_model::ids::{CheckId, ExerciseId};
+use moulinette_model::ids::ExerciseId;
 use moulinette_model::points::Points;
-use moulinette_score::scorecard::{ExerciseScore, Scorecard, State};
+use moulinette_score::scorecard::{Scorecard, State};
 
 /// Maximum number of exercises that are named on a student's line.
 const MAX_EXERCISES: usize = 5;
@@ -55,18 +55,12 @@ impl From<&Scorecard> for Marks {
     }
 }
 
-/// Compares the marks of two classes, which are keyed by student ID. Lists the students whose marks
-/// differ, largest loss first, followed by counts of the changes.
-pub fn classes(old: &BTreeMap<String, Marks>, new: &BTreeMap<String, Marks>) -> String {
-    explained_classes(old, new, &BTreeMap::new())
-}
-
 /// Compares the marks of two classes, which are keyed by student ID.
 ///
 /// Returns a text that lists the students who are in only one class, then the students whose marks
 /// differ, largest loss first, and then counts of the changes and the mean. `reasons` may have the
 /// cause of a student's change, by student ID, which is appended to that student's line.
-pub fn explained_classes(
+pub fn classes(
     old: &BTreeMap<String, Marks>,
     new: &BTreeMap<String, Marks>,
     reasons: &BTreeMap<String, String>,
@@ -145,101 +139,6 @@ fn totals(changes: &[MarkChange<'_>], class_size: usize) -> String {
         changes.len(),
         view::count(class_size, "student")
     )
-}
-
-/// Returns a text that lists the marks, verdicts, deductions and adjustments that differ between
-/// two scorecards. Timings are ignored.
-pub fn scorecards(old: &Scorecard, new: &Scorecard) -> String {
-    let old_marks = Marks::from(old);
-    let new_marks = Marks::from(new);
-
-    let mut lines = diff_lines(&overall::adjustments(old), &overall::adjustments(new));
-
-    let all_exercises = old.exercises.iter().chain(&new.exercises);
-    let ids: BTreeSet<_> = all_exercises.map(|exercise| &exercise.id).collect();
-    for id in ids {
-        let old_mark = old_marks.exercises.get(id).copied();
-        let new_mark = new_marks.exercises.get(id).copied();
-        let details = match (old.exercise(id), new.exercise(id)) {
-            (Some(old), Some(new)) => details(old, new),
-            (Some(_), None) => vec!["  only in the old scorecard".to_owned()],
-            (None, _) => vec!["  only in the new scorecard".to_owned()],
-        };
-
-        if old_mark != new_mark || !details.is_empty() {
-            lines.push(format!("{id}: {}", format_mark_change(old_mark, new_mark)));
-            lines.extend(details);
-        }
-    }
-
-    if lines.is_empty() && old_marks == new_marks {
-        return "No differences in marks or verdicts.".to_owned();
-    }
-
-    // Another seed generates other scripts, which may explain different verdicts.
-    if old.seed.zip(new.seed).is_some_and(|(old, new)| old != new) {
-        lines.push("The seeds differ.".to_owned());
-    }
-
-    let mark_change = describe_mark_change(&old_marks, &new_marks);
-    let text = format!("Mark: {mark_change}\n{}", lines.join("\n"));
-    sanitize(&text)
-}
-
-/// Returns lines for the verdicts, the weight and the lost points that differ between two scores of
-/// one exercise. If grading reached different stages, for example graded in one scorecard and
-/// missing in the other, only that difference is listed.
-fn details(old: &ExerciseScore, new: &ExerciseScore) -> Vec<String> {
-    if old.state != new.state {
-        let line = format!("  {} -> {}", view::summary(old), view::summary(new));
-        return vec![line];
-    }
-
-    let mut lines = Vec::new();
-    for difference in differences(&verdicts(old), &verdicts(new)) {
-        let from = difference.old.unwrap_or(&"absent");
-        let to = difference.new.unwrap_or(&"absent");
-        lines.push(format!("  {}: {from} -> {to}", difference.key));
-    }
-
-    if old.weight != new.weight {
-        let from = old.weight.number();
-        let to = new.weight.number();
-        lines.push(format!("  weight: {from} -> {to}"));
-    }
-
-    lines.extend(diff_lines(&view::lost_points(old), &view::lost_points(new)));
-    lines
-}
-
-/// Returns the name of each check's verdict, such as `passed`, by check ID. A voided check has the
-/// name `voided`.
-fn verdicts(exercise: &ExerciseScore) -> BTreeMap<&CheckId, &'static str> {
-    let mut verdicts = BTreeMap::new();
-    for check in &exercise.checks {
-        verdicts.insert(&check.id, check.verdict.as_str());
-    }
-    for voided in &exercise.voided {
-        verdicts.insert(&voided.check.id, "voided");
-    }
-    verdicts
-}
-
-/// Returns the lines that only `old` has, each after a `-`, and then the lines that only `new` has,
-/// each after a `+`.
-fn diff_lines(old: &[String], new: &[String]) -> Vec<String> {
-    let mut changes = Vec::new();
-    for line in old {
-        if !new.contains(line) {
-            changes.push(format!("  - {line}"));
-        }
-    }
-    for line in new {
-        if !old.contains(line) {
-            changes.push(format!("  + {line}"));
-        }
-    }
-    changes
 }
 
 /// A key whose value differs between two maps, with its old and its new value.
@@ -366,7 +265,7 @@ mod tests {
             ["a", "b", "c", "d", "f"],
             [Some(55.0), Some(49.0), None, Some(70.0), None],
         );
-        insta::assert_snapshot!(classes(&old, &new), @r"
+        insta::assert_snapshot!(classes(&old, &new, &BTreeMap::new()), @r"
         e: only in the old class
         f: only in the new class
         b  50.00 -> 49.00 (-1.00), NOW FAILS

@@ -217,7 +217,7 @@ fn ignored_folders(folders: &[String]) -> String {
 }
 
 /// Describes each manual adjustment.
-pub(crate) fn adjustments(card: &Scorecard) -> Vec<String> {
+fn adjustments(card: &Scorecard) -> Vec<String> {
     let mut lines = Vec::new();
     for applied in &card.adjustments {
         let line = match &applied.exercise {

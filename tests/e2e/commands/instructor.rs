@@ -4,9 +4,7 @@ use std::io::{Read, Write};
 use std::net::TcpStream;
 use std::process::Command;
 
-use crate::support::{
-    Site, Watcher, assert_contains, cache, copy, exercises_below, finish, moulinette,
-};
+use crate::support::{Site, Watcher, assert_contains, cache, exercises_below, finish, moulinette};
 
 /// Returns a folder with the example course in `course/`, and two uploads in `in/`. Ada has handed
 /// in the solution, and Bob the starter.
@@ -56,16 +54,13 @@ fn merge_combines_the_parts_of_a_class() {
 }
 
 #[test]
-fn rescore_changes_a_mark_that_diff_shows_and_history_restores() {
+fn rescore_changes_a_mark_that_history_restores() {
     let site = graded_class();
-    copy(&site.path("class"), &site.path("before"));
 
     let adjustment = "[[adjustment]]\nstudent = 'bob'\nmark = 42\nreason = 'Oral exam'\n";
     site.write("class/adjustments.toml", adjustment);
     site.run("rescore class --apply").expect(0);
     assert_eq!(site.grades("class", "mark"), ["100.00", "42.00"]);
-
-    assert_contains(&site.run("diff before class").expect(0).stdout, "42.00");
 
     site.run("history class --restore 1").expect(0);
     assert_marks(&site, "class");
@@ -120,6 +115,10 @@ fn handout_grades_without_the_course() {
     let site = course_with_uploads();
     site.run("handout handout --course course").expect(0);
     std::fs::remove_dir_all(site.path("course")).unwrap();
+
+    let mut show = Command::new(site.path("handout/bin/moulinette"));
+    show.args(["show", "--policy"]);
+    assert_contains(&finish(show).expect(0).stdout, "unsafe");
 
     let mut grade = Command::new(site.path("handout/bin/moulinette"));
     grade.args(["grade", "--no-cache"]).arg(site.path("in/ada"));

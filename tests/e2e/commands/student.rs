@@ -134,8 +134,16 @@ fn show_prints_the_statement() {
 }
 
 #[test]
-fn policy_prints_the_rules() {
-    assert_contains(&moulinette(["policy"]).expect(0).stdout, "unsafe");
+fn show_prints_the_policy_in_both_languages_without_a_course() {
+    let english = include_str!("../../../POLICY.md");
+    let french = include_str!("../../../docs/policy.fr.md");
+
+    for (language, policy) in [("en", english), ("fr", french)] {
+        let shown = moulinette([
+            "show", "--policy", "--lang", language, "--course", "missing",
+        ]);
+        assert_eq!(shown.expect(0).stdout, policy);
+    }
 }
 
 #[test]

@@ -20,7 +20,7 @@ use crate::support::{Outcome, PROGRAM, accessible_dir, finish, repository};
 
 /// The commands that a message may spell out, since they need nothing of the current run. The
 /// crates that lie below `advise!` use them.
-const SELF_CONTAINED: [&str; 5] = ["--help", "doctor", "kit clean", "policy", "schema"];
+const SELF_CONTAINED: [&str; 5] = ["--help", "doctor", "kit clean", "show --policy", "schema"];
 
 /// The program's parser of arguments.
 static PARSER: LazyLock<clap::Command> = LazyLock::new(|| {

@@ -264,7 +264,6 @@ fn a_class_of_version_1_is_refused_unchanged() {
         "sync class",
         "similarity class",
         "term class --output term",
-        "diff class class",
     ] {
         let error = run_refused(&site, arguments);
         let has_advice =

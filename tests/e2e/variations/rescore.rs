@@ -80,7 +80,7 @@ fn voids_and_adjustments_are_previewed_applied_kept_and_undone() {
         0,
         &format!("-> {mark:.2} (+"),
     );
-    desk.expect("diff old class", 0, "Changed: 0 of 1");
+    assert_eq!(desk.read("class/class.json"), desk.read("old/class.json"));
 
     let adjustment = "[[adjustment]]\nstudent = 'ada'\npoints = -10\nreason = 'Missed the defence'";
     desk.write("class/adjustments.toml", &adjustment.replace("ada", "adam"));
@@ -91,11 +91,9 @@ fn voids_and_adjustments_are_previewed_applied_kept_and_undone() {
     );
     desk.write("class/adjustments.toml", adjustment);
     desk.run("rescore class --rubrics edited --apply").expect(0);
-    desk.expect(
-        "diff old/scorecards/ada.json class/scorecards/ada.json",
-        0,
-        "-> voided",
-    );
+    let card: Value = serde_json::from_str(&desk.read("class/scorecards/ada.json")).unwrap();
+    let voided = card["exercises"][0]["voided"].as_array().unwrap();
+    assert_eq!(voided.len(), voids.len());
 
     // Neither edit is lost when the class is graded again without `--rubrics`.
     fs::remove_dir_all(root.join("class/results")).unwrap();

@@ -13,6 +13,9 @@ use super::SimilarityError;
 use super::corpus::Corpus;
 use moulinette_host::{scheduler, signals};
 
+/// The maximum number of ranked pairs per exercise.
+pub(super) const MAX_PAIRS: usize = 20;
+
 /// The results of comparing all solutions of one exercise with each other.
 #[derive(Debug, Deserialize)]
 pub(super) struct Comparison {
@@ -77,14 +80,10 @@ impl Copydetect {
     }
 
     /// Finds the most similar pairs among the solutions of one exercise in `corpus`, up to
-    /// `max_pairs` pairs.
-    pub(super) fn compare(
-        &self,
-        corpus: &Corpus,
-        max_pairs: u16,
-    ) -> Result<Comparison, SimilarityError> {
+    /// [`MAX_PAIRS`] pairs.
+    pub(super) fn compare(&self, corpus: &Corpus) -> Result<Comparison, SimilarityError> {
         let documents = corpus.authors.len().to_string();
-        let pairs = max_pairs.to_string();
+        let pairs = MAX_PAIRS.to_string();
         let json = self
             .run(&[corpus.folder.as_ref(), documents.as_ref(), pairs.as_ref()])
             .map_err(|error| SimilarityError::Failed {

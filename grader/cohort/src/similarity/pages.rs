@@ -6,7 +6,7 @@ use jiff::tz::TimeZone;
 use maud::{Markup, html};
 
 use super::Compared;
-use super::copydetect::Side;
+use super::copydetect::{MAX_PAIRS, Side};
 use super::corpus::{Author, Corpus};
 use moulinette_model::dates;
 use moulinette_report::class::layout::{document, share, sortable_heading, text};
@@ -17,14 +17,9 @@ const MAX_NAMES: usize = 3;
 const ALL: usize = usize::MAX;
 
 /// Renders the front page of the similarity report. `results` has the comparison of each exercise.
-/// `unread` has the authors of the uploads that could not be compared, and `limit` is the maximum
-/// number of pairs per exercise. The date of the report is shown in `zone`.
-pub(super) fn index(
-    results: &[Compared],
-    unread: &[Author],
-    limit: u16,
-    zone: &TimeZone,
-) -> String {
+/// `unread` has the authors of the uploads that could not be compared. The date of the report is
+/// shown in `zone`.
+pub(super) fn index(results: &[Compared], unread: &[Author], zone: &TimeZone) -> String {
     let exercises: Vec<&str> = results
         .iter()
         .map(|result| result.corpus.exercise.as_str())
@@ -46,8 +41,8 @@ pub(super) fn index(
 
         h2 { "Most similar pairs" }
         p.faint {
-            "Up to " (limit) " per exercise, however low they score. Look for pairs that stand out. "
-            "If the last one still does, raise " code { "--pairs" } "."
+            "Up to " (MAX_PAIRS) " per exercise, however low they score. Look for pairs that stand out. "
+            "If an exercise's last pair still stands out, further similar pairs may be missing here."
         }
         (ranking(results))
     };

@@ -59,7 +59,7 @@ pub(crate) fn describe(
     if changes.iter().any(is_scale) {
         details += "The old and the new marks are on different scales.\n";
     }
-    details += &diff::explained_classes(&before, &after, &reasons);
+    details += &diff::classes(&before, &after, &reasons);
     Description { summary, details }
 }
 

@@ -18,7 +18,6 @@ fn every_command_explains_itself() {
         &["verify"],
         &["list"],
         &["show"],
-        &["policy"],
         &["init"],
         &["kit"],
         &["kit", "build"],
