@@ -9,8 +9,8 @@ use clap::{ArgMatches, FromArgMatches, ValueEnum};
 use crate::args::{self, Cli, Command};
 use crate::{
     CliError, Common, Exit, Program, SandboxArg, catalog, cohort, current_course, doctor, explain,
-    grade, handout, history, init, kit, mark, new, output, replay, report, rescore, rubric, sample,
-    schema, similarity, sync, term, verify, watch,
+    grade, handout, history, init, kit, mark, new, output, removed, replay, report, rescore,
+    rubric, sample, schema, similarity, sync, term, verify, watch,
 };
 use moulinette_host::{advice, cache, signals, waiting};
 use moulinette_model::command_line::{self, Context};
@@ -21,7 +21,17 @@ use moulinette_model::locale;
 pub fn main(program: Program) -> ExitCode {
     program.install();
 
-    let matches = args::command().get_matches();
+    let mut parser = args::command();
+    let matches = match parser.try_get_matches_from_mut(std::env::args_os()) {
+        Ok(matches) => matches,
+        Err(error) => {
+            let Some(message) = removed::explain(&error, &mut parser) else {
+                error.exit();
+            };
+            output::complain(&message);
+            return ExitCode::from(Exit::Usage.code());
+        }
+    };
     let Cli { command, common } =
         Cli::from_arg_matches(&matches).unwrap_or_else(|error| error.exit());
 

@@ -37,6 +37,7 @@ mod options;
 mod output;
 mod program;
 mod progress;
+mod removed;
 mod replay;
 mod report;
 mod rescore;

@@ -23,9 +23,14 @@ const REMOVED: &[(&[&str], &str)] = &[
     ),
     (
         &["moulinette diff"],
-        "compare scorecards with `grade --baseline`, or preview a class's changes with `rescore`",
+        "give `grade` an earlier scorecard as `--baseline`, or see a class's changes with \
+         `rescore` and `history`",
     ),
-    (&["moulinette policy"], "use `show --policy`"),
+    (&["moulinette policy"], "use `moulinette show --policy`"),
+    (
+        &["--pairs"],
+        "leave the option out, and `similarity` shows 20 pairs per exercise",
+    ),
 ];
 
 /// Returns what to use in place of `name`, or `None` if `name` was not removed.

@@ -16,6 +16,7 @@ mod gates;
 mod init;
 mod languages;
 mod reference;
+mod removed;
 mod rubrics;
 mod status; // every exit status and its message
 
