@@ -118,17 +118,8 @@ class Pages(unittest.TestCase):
         self.assertEqual(self.texts("#heat-map tbody th:visible"), [MARKUP_NAME])
         self.assertEqual(self.texts("i"), [])
 
-    def test_the_page_of_a_term_sorts_and_links_to_statements(self):
+    def test_the_title_names_the_exercises(self):
         self.assertEqual(self.texts("h1"), ["Class results: ex00, ex26"])
-        moulinette("term", self.out, "--output", self.root / "term", "--allow-pending")
-        self.page.goto((self.root / "term/index.html").as_uri())
-        self.page.click("#heat-map button:text-is('Total')")
-        totals = [float(text) for text in self.texts("#heat-map tbody td:nth-child(2)") if text != "none"]
-        self.assertEqual(totals, sorted(totals))
-        self.assertEqual(self.texts("i"), [])
-        self.screenshot("term")
-        self.follow("[data-id=s020] a")
-        self.assertIn(f"Total {self.grades['s020']['mark']} / 100", self.page.inner_text("h1"))
 
     def test_cells_link_to_reports(self):
         links = self.page.eval_on_selector_all("a", "links => links.map(link => decodeURI(link.pathname))")

@@ -4,8 +4,7 @@ use clap::{CommandFactory, Parser, Subcommand};
 
 use crate::{
     Common, catalog, cohort, explain, grade, handout, help, history, init, kit, mark, new, output,
-    replay, report, rescore, rubric, sample, schema, session, similarity, sync, term, verify,
-    watch,
+    replay, report, rescore, rubric, sample, schema, session, similarity, sync, verify, watch,
 };
 
 /// Help is wrapped at this width on a wider terminal.
@@ -60,8 +59,6 @@ pub(crate) enum Command {
     Rescore(rescore::RescoreArgs),
     /// List the changes to the marks of a class, or return to an earlier state
     History(history::HistoryArgs),
-    /// Combine graded classes into the marks of a term
-    Term(term::TermArgs),
     /// Export, validate or show rubrics
     Rubric {
         #[command(subcommand)]
@@ -130,7 +127,6 @@ impl Command {
                 | Self::Mark(_)
                 | Self::Rescore(_)
                 | Self::History(_)
-                | Self::Term(_)
                 | Self::Verify(_)
                 | Self::Kit { .. }
                 | Self::Handout(_)

@@ -22,15 +22,6 @@ pub(super) fn list_classes(dir: &Path) -> Result<Vec<PathBuf>, CliError> {
     folder::list_classes(dir).map_err(CliError::usage)
 }
 
-/// Returns the classes in `path` if that is a folder of classes, and otherwise `path` itself.
-pub(super) fn expand(path: &Path) -> Result<Vec<PathBuf>, CliError> {
-    let classes = list_classes(path)?;
-    if classes.is_empty() {
-        return Ok(vec![path.to_owned()]);
-    }
-    Ok(classes)
-}
-
 /// Returns the assignments of `rules` that have an address in Moodle, and no class in `dir` yet.
 pub(super) fn list_new<'r>(dir: &Path, rules: &'r CourseRules) -> Vec<&'r Assignment> {
     let mut new = Vec::new();

@@ -10,7 +10,7 @@ use crate::args::{self, Cli, Command};
 use crate::{
     CliError, Common, Exit, Program, SandboxArg, catalog, cohort, current_course, doctor, explain,
     grade, handout, history, init, kit, mark, new, output, removed, replay, report, rescore,
-    rubric, sample, schema, similarity, sync, term, verify, watch,
+    rubric, sample, schema, similarity, sync, verify, watch,
 };
 use moulinette_host::{advice, cache, signals, waiting};
 use moulinette_model::command_line::{self, Context};
@@ -139,7 +139,6 @@ fn run(command: Command, common: &Common) -> Result<Exit, CliError> {
         Command::History(args) => history::run(&args, common),
         Command::Mark(args) => mark::run(&args, common),
         Command::Rescore(args) => rescore::run(&args, common),
-        Command::Term(args) => term::run(&args, common),
         Command::Rubric { action } => rubric::run(&action, common),
         Command::Init(args) => init::run(&args, common),
         Command::New { action } => new::run(&action, common),

@@ -32,7 +32,7 @@ pub(super) struct ExportArgs {
     canvas_column: Option<String>,
     /// Also export marks of these kinds, which are otherwise left out
     #[arg(long, value_name = "KIND", value_delimiter = ',')]
-    pub(super) export_anyway: Vec<Withheld>,
+    export_anyway: Vec<Withheld>,
 }
 
 /// The requested exports, with their input files validated.
@@ -108,35 +108,15 @@ fn read<T, E: std::fmt::Display>(
 }
 
 impl Exports {
-    /// Returns the LMS's grade files and the value of `--export-anyway`. A class or a term needs
-    /// these to find the students whose mark cannot be exported, as when somebody has entered
-    /// another grade in the LMS.
+    /// Returns the LMS's grade files and the value of `--export-anyway`. A class needs these to
+    /// find the students whose mark cannot be exported, as when somebody has entered another grade
+    /// in the LMS.
     pub(crate) fn review(&self) -> Review {
         Review {
             worksheet: self.worksheet.clone(),
             gradebook: self.gradebook.clone(),
             allowed: self.exported_anyway.clone(),
         }
-    }
-
-    /// Returns advice for each LMS that gets a term's total. Unless the instructor changes a
-    /// setting there, the LMS adds the total to the assignments, so that the assignments' marks
-    /// count twice.
-    pub(crate) fn advise_on_total(&self, sends_to_moodle: bool) -> Vec<&'static str> {
-        let mut advice = Vec::new();
-        if self.worksheet.is_some() || sends_to_moodle {
-            advice.push(
-                "Moodle adds this total to the assignments in its course total, so their work counts twice. In \
-                 \"Gradebook setup\", give every other item a weight of 0.",
-            );
-        }
-        if self.gradebook.is_some() {
-            advice.push(
-                "Canvas adds this total to the assignments in its course total, so their work counts twice. Tick \"Do not \
-                 count this assignment towards the final grade\" for all others.",
-            );
-        }
-        advice
     }
 
     /// Writes the requested exports into `dir`: Moodle's worksheet, Canvas's gradebook and Moodle's

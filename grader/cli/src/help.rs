@@ -35,7 +35,6 @@ pub const ROLES: [(&str, &[&str]); 3] = [
             "mark",
             "rescore",
             "history",
-            "term",
             "similarity",
             "rubric",
             "kit",

@@ -49,7 +49,6 @@ mod selection;
 mod session;
 mod similarity;
 mod sync;
-mod term;
 mod update;
 mod verify;
 mod watch;

@@ -107,27 +107,6 @@ pub(super) fn run(args: &SyncArgs, common: &Common) -> Result<Exit, CliError> {
     Ok(Exit::Done)
 }
 
-/// Brings the synced class or folder `dir` up to date. `given` is an address that the user has given,
-/// whose token also serves the classes on the same site.
-pub(super) fn catch_up(
-    dir: &Path,
-    given: Option<&Address>,
-    grading: GradingArgs,
-    common: &Common,
-) -> Result<(), CliError> {
-    let confirmed = given.map(|given| moulinette_moodle::recall_assignment_beside(dir, given));
-    let args = SyncArgs {
-        dir: dir.to_owned(),
-        moodle: confirmed.transpose()?.map(|(address, _)| address),
-        every: None,
-        grades: false,
-        apply: false,
-        export_anyway: Vec::new(),
-        grading,
-    };
-    run(&args, common).map(drop)
-}
-
 /// Returns the address that the instructor has confirmed, now or earlier, and the token for it.
 fn choose_address(
     args: &SyncArgs,

@@ -225,7 +225,7 @@ fn summary(class: &Class, rows: &[Row<'_>]) -> String {
 }
 
 /// Returns a line that says how many students have a grade, with their mean mark.
-pub(super) fn count_grades(rows: &[Row<'_>]) -> String {
+fn count_grades(rows: &[Row<'_>]) -> String {
     // An upload that matches no student has a row too, which must not be counted.
     let rows: Vec<_> = rows
         .iter()

@@ -28,8 +28,8 @@ pub(super) use disputes::Dispute;
 pub use feedback::{Report, write_feedback};
 pub use history::History;
 pub use moodle::{Worksheet, WorksheetError};
-pub use online::{Decision, SentGrades, ShownGrade, match_rows};
-pub(super) use online::{read_online_disputes, read_sent_marks};
+pub(super) use online::read_online_disputes;
+pub use online::{Decision, SentGrades, ShownGrade};
 
 /// The name under which the history of the grades sent through Moodle's web services is stored.
 const SERVICES: &str = "moodle-grades";

@@ -22,8 +22,7 @@
 //! Every change to a class goes through an [`Update`], so read `update.rs` first. The command
 //! `sync` takes the same steps for a few students at a time: see [`class::synced`].
 //!
-//! Two parts only read graded classes: [`Term`] combines several assignments, and [`similarity`]
-//! looks for copied work.
+//! [`similarity`] only reads graded classes, and looks for copied work.
 //!
 //! Sources and results are stored under digests, so a copy of `class.json` is a complete earlier
 //! state. Restoring a state must not undo the place of the course, the exported grades or the
@@ -42,7 +41,6 @@ pub mod grading;
 mod outputs;
 mod scoring;
 pub mod similarity;
-mod term;
 mod update;
 mod uploads;
 
@@ -66,7 +64,6 @@ pub use outputs::sync_reports::Reports;
 pub use scoring::entry::Row;
 pub use scoring::review::AttentionList;
 pub use scoring::so_far::{AdjustmentEdit, MarkSoFar, ScoreSoFar};
-pub use term::{Term, Totals};
 pub use update::{News, Update};
 pub use uploads::found::{Author, Found, Platform, Stamp};
 pub use uploads::input::Input;
@@ -105,9 +102,6 @@ pub enum CohortError {
     /// A rubric in `applied-rubrics/` is invalid.
     #[error(transparent)]
     Rubrics(#[from] Invalid),
-    /// The classes and files of a term do not fit together.
-    #[error(transparent)]
-    Term(#[from] term::TermError),
     /// A stored file is damaged or missing. Nothing was deleted.
     #[error(transparent)]
     Storage(#[from] disk::storage::StorageError),

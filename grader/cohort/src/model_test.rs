@@ -14,7 +14,6 @@ mod fresh;
 mod marking;
 mod model;
 mod scenarios;
-mod term;
 
 use fixture::Fixture;
 use model::{Adjustment, Command, Handed, Marks, Model, Policy, STUDENTS, Work};

@@ -19,7 +19,7 @@ mod heading;
 pub(crate) mod page;
 pub(crate) mod sync_reports;
 
-pub(super) const GRADES: &str = "grades.csv";
+const GRADES: &str = "grades.csv";
 pub(super) const PAGE: &str = "index.html";
 
 /// A class whose outputs are up to date.

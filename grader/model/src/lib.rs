@@ -44,7 +44,6 @@ pub mod scale;
 pub mod scope;
 pub mod shim;
 pub mod starter;
-pub mod term;
 pub mod text;
 pub mod verdict;
 pub mod verdict_rules;

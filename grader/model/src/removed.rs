@@ -7,7 +7,7 @@
 const REMOVED: &[(&[&str], &str)] = &[
     (
         &["moulinette term"],
-        "total the marks in your LMS or in a spreadsheet (see docs/lms.md)",
+        "total the marks in your LMS or in a spreadsheet (see docs/totals.md)",
     ),
     (
         &["late.exercises"],

@@ -15,7 +15,6 @@ use super::lint::Lint;
 use super::points::{Points, Weight};
 use super::rubric::{Critical, Penalties};
 use super::scale::Scale;
-use super::term::TermRules;
 
 /// The settings of a whole course, most of which say how the marks of exercises become the mark of
 /// a submission.
@@ -61,8 +60,6 @@ pub struct CourseRules {
     pub lints: Vec<Lint>,
     /// The cap for failing a critical check, unless a rubric overrides it.
     pub critical_cap: Points,
-    /// The rules for the total of a term.
-    pub term: TermRules,
     /// The assignments, in file order.
     pub assignments: Vec<Assignment>,
     /// The name of the assignment being graded, if one was selected.
@@ -113,13 +110,6 @@ pub struct Assignment {
     pub moodle: Option<String>,
     /// The dates that replace `due`, by the name of a roster's section.
     pub sections: BTreeMap<String, Timestamp>,
-    /// The assignment's weight in the total of a term.
-    pub weight: Weight,
-    /// The category of the term in which the assignment counts.
-    pub category: Option<String>,
-    /// The most free late days that a student can spend on this assignment, if that differs from
-    /// the term's limit.
-    pub max_free_late_days: Option<u32>,
 }
 
 /// A letter scale in descending order. The last letter starts at 0, so every mark has one.
@@ -177,9 +167,6 @@ pub struct LatePolicy {
     pub due: Option<Timestamp>,
     /// Due dates of single exercises.
     pub exercises: BTreeMap<ExerciseId, Timestamp>,
-    /// The number of late days that cost nothing. Only the command `term` sets this, for one
-    /// student at a time.
-    pub free_days: u32,
 }
 
 impl CourseRules {
@@ -195,25 +182,6 @@ impl CourseRules {
         self.assignments
             .iter()
             .find(|assignment| assignment.name == name)
-    }
-
-    /// Returns the weight of the assignment `name` in the total of a term. An unknown assignment
-    /// weighs 1.
-    pub fn assignment_weight(&self, name: &str) -> Weight {
-        self.assignment(name)
-            .map_or(Weight::ONE, |assignment| assignment.weight)
-    }
-
-    /// Returns the category of an assignment, if it has one.
-    pub fn assignment_category(&self, name: &str) -> Option<&str> {
-        self.assignment(name)?.category.as_deref()
-    }
-
-    /// Returns the most free late days that one student can spend on an assignment.
-    pub fn free_day_limit(&self, name: &str) -> u32 {
-        let own_limit = self.assignment(name).and_then(|it| it.max_free_late_days);
-        let limit = own_limit.or(self.term.max_free_late_days);
-        limit.unwrap_or(u32::MAX).min(self.term.free_late_days)
     }
 
     /// Returns the weight of an exercise in the mean.
@@ -250,7 +218,6 @@ impl Default for CourseRules {
             penalties: Penalties::default(),
             lints: Vec::new(),
             critical_cap: Critical::default().cap,
-            term: TermRules::default(),
             assignments: Vec::new(),
             selected_assignment: None,
         }
@@ -267,7 +234,6 @@ impl LatePolicy {
             floor: 0.0,
             due: None,
             exercises: BTreeMap::new(),
-            free_days: 0,
         }
     }
 

@@ -158,8 +158,6 @@ pub(crate) struct GradeItem {
     pub(crate) gradedategraded: Option<i64>,
     /// The grade as a percentage with the item's number of decimals, such as `72.00 %`.
     percentageformatted: Option<String>,
-    /// The grade's part in the total, unless the grade simply counts.
-    status: Option<String>,
     pub(crate) gradeishidden: Option<bool>,
     pub(crate) gradeislocked: Option<bool>,
     pub(crate) gradeisoverridden: Option<bool>,
@@ -267,11 +265,6 @@ impl Grade {
 }
 
 impl GradeItem {
-    /// Returns whether the grade is excluded from the total, or dropped as one of the lowest.
-    pub(crate) fn is_excluded(&self) -> bool {
-        self.status.as_deref() == Some("dropped")
-    }
-
     /// Returns the number of decimals with which Moodle shows the grade, if the entry tells.
     pub(crate) fn decimals(&self) -> Option<usize> {
         let number = self.percentageformatted.as_ref()?.strip_suffix('%')?.trim();

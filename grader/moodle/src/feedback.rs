@@ -30,7 +30,7 @@ pub(crate) struct Report<'a> {
     pub(crate) html: &'a str,
     /// The student's state in a workflow that is turned off. Moodle replaces the state anyway.
     pub(crate) workflow_state: &'a str,
-    /// The directory of the class or the term.
+    /// The directory of the class.
     pub(crate) dir: &'a Path,
 }
 

@@ -27,7 +27,7 @@ pub struct Sending {
     pub allowed: Vec<Withheld>,
 }
 
-/// Sends the marks of one class or term. Students are given by Moodle's ID of the user.
+/// Sends the marks of one class. Students are given by Moodle's ID of the user.
 pub(crate) struct Sender<'a> {
     pub(crate) moodle: &'a mut Connection,
     pub(crate) snapshot: &'a mut Snapshot,
@@ -36,8 +36,7 @@ pub(crate) struct Sender<'a> {
     pub(crate) sending: &'a Sending,
     pub(crate) participants: &'a BTreeMap<u64, Participant>,
     pub(crate) rows: BTreeMap<u64, &'a Row<'a>>,
-    /// `None` for the totals of a term, which have no due date.
-    pub(crate) release: Option<Release>,
+    pub(crate) release: Release,
 }
 
 /// The result of sending grades.
@@ -93,9 +92,6 @@ impl Sender<'_> {
                 Err(error) => self.hold_back_on_fault(&write.users, error, &mut outcome)?,
             }
         }
-        for user in &outcome.graded {
-            sent.confirm_mark(self.rows[user]);
-        }
         sent.save()?;
         (self.log)(&format!("Grades sent: {count}."));
         Ok(outcome)
@@ -122,14 +118,10 @@ impl Sender<'_> {
     /// Stores which students may now get a final report: those of `writes`, and those whose grade is
     /// `unchanged`. This comes before the writes, so that it holds even if the run is killed.
     fn remember(&self, writes: &[Write], unchanged: &BTreeSet<u64>) -> Result<(), SyncError> {
-        let Some(release) = &self.release else {
-            return Ok(());
-        };
-
         let mut memory = Memory::open(self.dir, &self.moodle.client.address)?;
         let written = writes.iter().flat_map(|write| &write.users);
         for user in written.chain(unchanged) {
-            memory.graded.insert(*user, release.work[user].clone());
+            memory.graded.insert(*user, self.release.work[user].clone());
         }
 
         for write in writes {

@@ -16,7 +16,7 @@
 //! | Send the reports | `reports`, `feedback`, `record` |
 //!
 //! The [`Service`] repeats rounds for all classes of a term, at the times that `schedule.rs` gives.
-//! `grades.rs` sends grades, and `totals.rs` those of a term.
+//! `grades.rs` sends grades.
 //! Below all of them, `client.rs` speaks HTTP, and `api.rs` has one function for each call.
 //!
 //! No step relies on a record that a crash could lose. An upload is known by its stamp in the
@@ -42,7 +42,6 @@ mod settings;
 mod snapshot;
 pub mod testing;
 mod token;
-mod totals;
 
 #[cfg(test)]
 mod tests;
@@ -52,7 +51,6 @@ pub use assignment::Connection;
 pub use error::SyncError;
 pub use grades::Sending;
 pub use host::{Host, Log};
-pub use memory::{read_address, recall_assignment, recall_assignment_beside, write_address};
+pub use memory::{read_address, recall_assignment, write_address};
 pub use service::Service;
 pub use token::Token;
-pub use totals::send_totals;

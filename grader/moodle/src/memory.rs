@@ -1,4 +1,4 @@
-//! The facts that `sync` remembers beside a class or a term: the assignment, and the reports that
+//! The facts that `sync` remembers beside a class: the assignment, and the reports that
 //! it sent. For a folder of classes, the address is that of the site which the instructor confirmed.
 //!
 //! The list of reports only saves requests. If a crash loses an entry, the report's name in Moodle
@@ -12,7 +12,6 @@ use serde::{Deserialize, Serialize};
 
 use crate::{Address, SyncError, Token};
 use moulinette_cohort::class::synced;
-use moulinette_model::advise;
 
 /// The file that describes the damage that a write has done. Nothing is sent while it exists.
 const DAMAGE_FILE: &str = "stopped.txt";
@@ -56,7 +55,7 @@ pub(crate) struct SentReport {
 }
 
 impl Memory {
-    /// Reads the memory of the class or term in `dir`, or begins one. Fails if `dir` belongs to
+    /// Reads the memory of the class in `dir`, or begins one. Fails if `dir` belongs to
     /// another assignment than `address`, or if a write has done damage.
     pub(crate) fn open(dir: &Path, address: &Address) -> Result<Self, SyncError> {
         if let Ok(problem) = fs_err::read_to_string(dir.join(DAMAGE_FILE)) {
@@ -124,33 +123,7 @@ pub fn recall_assignment(dir: &Path) -> Result<Option<(Address, Token)>, SyncErr
     Ok(Some((memory.address, token)))
 }
 
-/// Returns the assignment of the synced class in `dir`, and the token for it. `given` is the address
-/// of another assignment, which the user gave.
-///
-/// Fails unless both assignments are on one site, or the present token was used with the class.
-pub fn recall_assignment_beside(
-    dir: &Path,
-    given: &Address,
-) -> Result<(Address, Token), SyncError> {
-    let advice = advise!("sync {}", dir.display());
-    let unknown = || {
-        SyncError::Refused(format!(
-            "`{}` has no confirmed address in Moodle; run `{advice}` first",
-            dir.display()
-        ))
-    };
-    let memory = synced::read_memory::<Memory>(dir)?.ok_or_else(unknown)?;
-
-    // A token ends before a term does, so the class may have the signature of an earlier token.
-    let token = if memory.address.site == given.site {
-        Token::find(given)?
-    } else {
-        Token::find_for_signed(&memory.address, &memory.signature).map_err(|_| unknown())?
-    };
-    Ok((memory.address, token))
-}
-
-/// Keeps all later runs from writing for the class or term in `dir`, because a write has caused
+/// Keeps all later runs from writing for the class in `dir`, because a write has caused
 /// this `problem`. Returns the error that ends the present run.
 pub(crate) fn record_damage(dir: &Path, problem: String) -> SyncError {
     // The problem matters more than a failure to store it.

@@ -181,10 +181,6 @@ impl Snapshot {
                 user,
                 owner: self.owner(user),
                 stage: self.stage(user),
-                is_excluded: self
-                    .gradebook
-                    .get(&user)
-                    .is_some_and(GradeItem::is_excluded),
                 ..Participant::default()
             };
 

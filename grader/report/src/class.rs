@@ -15,7 +15,6 @@ mod distribution;
 mod heat_map;
 pub mod layout;
 mod sections;
-pub mod term;
 mod uncounted;
 mod uploads;
 

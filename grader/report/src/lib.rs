@@ -6,7 +6,7 @@
 //! untrusted text through [`escape`].
 //!
 //! The other public items serve one command each: [`explain()`], [`replay`], [`watch`], [`diff`],
-//! the pages for the course staff in [`class`], and a student's [`statement`] for a term.
+//! and the pages for the course staff in [`class`].
 //! [`markup`] and [`notes`] serve both the HTML report and the page for markers.
 //!
 //! Apart from a student's own code, reports show only facts that are in the scorecard.
@@ -47,7 +47,6 @@ mod page;
 mod reason;
 pub mod replay;
 pub mod results;
-pub mod statement;
 mod terminal;
 mod values;
 mod view;

@@ -49,13 +49,12 @@ pub(crate) fn assess(
 }
 
 /// Returns the share of a mark, from 0 to 1, that work keeps if it is `days` late.
-pub fn fraction_after_penalty(policy: &LatePolicy, days: u32) -> Exact {
-    let charged_days = days.saturating_sub(policy.free_days);
-    if charged_days > policy.max_days {
+pub(crate) fn fraction_after_penalty(policy: &LatePolicy, days: u32) -> Exact {
+    if days > policy.max_days {
         return Exact::ZERO;
     }
 
-    let lost_percent = Exact::decimal(policy.percent_per_day).times(&charged_days.into());
+    let lost_percent = Exact::decimal(policy.percent_per_day).times(&days.into());
     let floor = Exact::decimal(policy.floor);
     let kept_percent = Exact::hundred().saturating_sub(&lost_percent).max(floor);
     kept_percent.over(&Exact::hundred())

@@ -14,7 +14,6 @@
 //! - [`adjust()`] applies an instructor's manual adjustments.
 //! - [`before_due`] scores again without the hidden checks, for students to see until the due date.
 //! - [`gates`] decides conditions such as `--fail-under`.
-//! - [`term`] combines the marks of several assignments.
 //!
 //! # The rules
 //!
@@ -43,7 +42,6 @@ mod penalties;
 mod requirements;
 pub mod scorecard;
 mod stand_in;
-pub mod term;
 pub mod testing;
 mod timing;
 mod trust;
@@ -52,7 +50,6 @@ mod withhold;
 pub use adjust::adjust;
 pub use card::score;
 pub use criteria::rounded_check_points;
-pub use late::fraction_after_penalty;
 pub use withhold::{before_due, without_hidden};
 
 #[cfg(test)]

@@ -67,14 +67,6 @@ fn rescore_changes_a_mark_that_history_restores() {
 }
 
 #[test]
-fn term_totals_a_class() {
-    let site = graded_class();
-
-    site.run("term class --output term").expect(0);
-    assert_marks(&site, "term");
-}
-
-#[test]
 fn mark_serves_the_students_of_a_class() {
     let site = graded_class();
     let server = Watcher::piped(site.command("mark class --marker kim"));

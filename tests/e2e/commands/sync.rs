@@ -69,30 +69,6 @@ fn upload_gets_its_report_and_then_its_grade() {
     run(&site, "sync class --sandbox auto --grades --apply").expect(0);
     assert_eq!(moodle.site().users[&11].gradebook, Some(20.0));
 
-    // Totals must not replace the grades for the students' work.
-    let mistaken = format!("term class -o term --sandbox auto --apply --moodle {address}");
-    assert_contains(&run(&site, &mistaken).expect(2).stderr, "uploaded work");
-    assert_eq!(moodle.site().users[&12].gradebook, None);
-
-    let totals = StandIn::start(testing::Site::new(2));
-    run(
-        &site,
-        &format!(
-            "term class -o term --sandbox auto --apply --moodle {}",
-            totals.address()
-        ),
-    )
-    .expect(0);
-    assert_eq!(totals.site().users[&12].gradebook, Some(0.0));
-
-    // `term` fetches an absentee's upload itself, so no total of 0 is written.
-    moodle.site().now += 60;
-    moodle.site().upload(12, &files);
-    moodle.site().now += 60;
-    run(&site, "term class -o term --no-sync").expect(0);
-    let refused = run(&site, "term class -o term --sandbox auto").expect(2);
-    assert_contains(&refused.stderr, "pending: user-12");
-
     // Whoever can edit the class must not be able to direct the token to another site.
     let memory = site.read("class/.moodle.json");
     let other = StandIn::start(testing::Site::new(2));

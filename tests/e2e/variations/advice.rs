@@ -321,7 +321,7 @@ impl Shell {
 }
 
 #[test]
-fn pasted_advice_works_for_a_student_a_class_and_a_term() {
+fn pasted_advice_works_for_a_student_and_a_class() {
     let shell = Shell::new();
     let adopted =
         shell.run("moulinette new course 'my course' --starters starters --solutions solutions");
@@ -365,7 +365,7 @@ fn pasted_advice_works_for_a_student_a_class_and_a_term() {
     shell.paste(&history, "history").expect(0);
 
     shell.write("new rubrics/twice.toml", &rubric.replace("30", "10"));
-    let term = "moulinette term 'week 9' --output term --rubrics 'new rubrics'";
-    shell.paste(&shell.run(term).expect(2), "rescore").expect(0);
-    assert!(shell.run(term).expect(0).stdout.contains("mean 80.0"));
+    let preview = shell.run("moulinette rescore 'week 9' --rubrics 'new rubrics'");
+    let applied = shell.paste(&preview.expect(0), "rescore").expect(0);
+    assert!(applied.stdout.contains("mean 80.0"), "{}", applied.stdout);
 }

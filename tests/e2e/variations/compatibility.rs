@@ -168,18 +168,6 @@ fn recorded_checks_lints_and_comments_reach_the_report() {
 }
 
 #[test]
-fn a_recorded_term_gets_the_same_totals() {
-    for (version, site) in versions() {
-        run(&site, "term class exams.csv --course course --output term");
-
-        let recorded = read_rows(&site.path().join("totals.csv"));
-        let totals = read_rows(&site.path().join("term/grades.csv"));
-        assert_eq!(recorded.as_array().unwrap().len(), 5);
-        assert_extends(&recorded, &totals, &version);
-    }
-}
-
-#[test]
 fn a_recorded_upload_stays_one_attempt_when_it_is_read_again() {
     for (version, site) in versions() {
         let class = Class::open(&site.path().join("class")).unwrap();
@@ -263,7 +251,6 @@ fn a_class_of_version_1_is_refused_unchanged() {
         "mark class --invite ada",
         "sync class",
         "similarity class",
-        "term class --output term",
     ] {
         let error = run_refused(&site, arguments);
         let has_advice =

@@ -180,10 +180,10 @@ fn running_sync_follows_the_course_once_an_edit_is_applied() {
     assert_eq!(marks("week-1"), ["50.00", "50.00", "45.00"]);
     drop(daemon);
 
-    // `term` syncs the folder first, and so finds the later due date.
+    // A single run finds the later due date.
     first.site().due += 2000;
-    run(&site, "term classes --output totals").expect(0);
-    assert_eq!(site.grades("totals", "mark"), ["70.00", "25.00", "25.00"]);
+    run(&site, "sync classes").expect(0);
+    assert_eq!(marks("week-1"), ["50.00", "50.00", "50.00"]);
 
     let elsewhere = StandIn::start(testing::Site::new(3));
     assign(&site, "week-3", "beta", &elsewhere);

@@ -13,8 +13,8 @@ fn the_quick_start_with_the_tutorial_works_as_written() {
 
 #[test]
 #[ignore = "builds another kit"]
-fn the_guide_to_a_term_works_as_written() {
-    run_guide(&["docs/quickstart.md", "docs/term.md"]);
+fn the_guide_to_totals_works_as_written() {
+    run_guide(&["docs/quickstart.md", "docs/totals.md"]);
 }
 
 /// Each `sh` block must succeed, and print every line of the `text` block that follows it.

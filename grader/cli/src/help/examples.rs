@@ -29,7 +29,6 @@ const EXAMPLES: &[&str] = &[
     "rescore class --apply",
     "history class",
     "history class --restore 2",
-    "term lab-1 lab-2 exams.csv --output term",
     "similarity class",
     "rubric export rubrics --course my-course",
     "rubric check --course my-course",

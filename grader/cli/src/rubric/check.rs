@@ -47,7 +47,6 @@ pub(super) fn run(common: &Common) -> Result<String, CliError> {
     warnings.extend(fraction_warning("critical_cap", rules.critical_cap));
     warnings.extend(date_warnings(rules));
     warnings.extend(withholding_warning(rules));
-    warnings.extend(drop_warnings(rules));
     warnings.extend(catalog.packages.values().filter_map(unassigned_warning));
     for package in catalog.packages.values() {
         warnings.extend(shares::lint_warning(&course, package));
@@ -270,33 +269,6 @@ fn list_parts(catalog: &Catalog, name: &str) -> Vec<String> {
         }
     }
     lines
-}
-
-/// Returns a warning for each category of the term that drops a student's lowest marks although its
-/// marks have different weights. A student could then skip the heaviest work for free.
-fn drop_warnings(rules: &CourseRules) -> Vec<String> {
-    // Collect the category and the weight of each mark of the term. External marks, such as those
-    // of exams, come from CSV files and not from a graded class.
-    let mut members = Vec::new();
-    for assignment in &rules.assignments {
-        members.push((&assignment.category, assignment.weight));
-    }
-    for external in &rules.term.external {
-        members.push((&external.category, external.weight));
-    }
-
-    let mut warnings = Vec::new();
-    for category in rules.term.groups() {
-        let mut weights = Vec::new();
-        for (name, weight) in &members {
-            // A term without categories has one group, whose name is empty.
-            if name.as_deref().unwrap_or_default() == category.name {
-                weights.push(*weight);
-            }
-        }
-        warnings.extend(category.warn_of_unequal_weights(&weights));
-    }
-    warnings
 }
 
 /// Returns a warning if the exercise's tests are divided among assignments, and no assignment

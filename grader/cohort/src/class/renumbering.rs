@@ -74,7 +74,7 @@ fn on_roster(state: &ClassState) -> impl Iterator<Item = &Student> {
 
 /// Returns whether two students have the same email address or the same name. Returns `None` if
 /// neither the addresses nor the names can be compared, because one of each is empty.
-pub(crate) fn is_same_person(a: &Student, b: &Student) -> Option<bool> {
+fn is_same_person(a: &Student, b: &Student) -> Option<bool> {
     match (
         compare_known(&a.email, &b.email),
         compare_known(&a.name, &b.name),

@@ -31,7 +31,7 @@ use moulinette_submission::load::Submission;
 /// The file in which `sync` remembers its assignment, and what it has sent.
 const MEMORY: &str = ".moodle.json";
 
-/// The file whose lock lets only one process at a time talk to Moodle about a class or a term.
+/// The file whose lock lets only one process at a time talk to Moodle about a class.
 const LOCK: &str = ".moodle.lock";
 
 /// A student of an assignment, as Moodle's web services describe the student.
@@ -57,8 +57,6 @@ pub struct Participant {
     pub last_due: Option<Timestamp>,
     /// Whether the latest upload was saved after the due date, but has only older files.
     pub has_early_files: bool,
-    /// Whether the gradebook leaves the student's grade out of its total.
-    pub is_excluded: bool,
     /// The time by which the latest upload missed Moodle's due date, if it did.
     pub delay: Option<SignedDuration>,
     /// The reason why the student's mark cannot be trusted yet, with its remedy.
@@ -85,7 +83,6 @@ impl Participant {
             on_roster: true,
             last_due: self.last_due,
             has_early_files: self.has_early_files,
-            is_excluded: self.is_excluded,
             ..Student::default()
         };
 
@@ -128,7 +125,7 @@ impl Participant {
 }
 
 impl Student {
-    /// Lists the student for attention with `reason`, and holds back their grade and their total.
+    /// Lists the student for attention with `reason`, and holds back their grade.
     pub(crate) fn hold_back(&mut self, reason: &str) {
         let remark = Attention::new(Concern::Conflict, reason);
         if !self.attention.contains(&remark) {
@@ -243,7 +240,7 @@ fn describe(stamp: &Stamp, submitted_at: Timestamp) -> Found {
     }
 }
 
-/// Locks the exchange between Moodle and the class or term in `dir`, until the returned file is
+/// Locks the exchange between Moodle and the class in `dir`, until the returned file is
 /// closed. The class itself stays unlocked. Calls `on_wait` if another process has the lock.
 pub fn lock(dir: &Path, on_wait: impl FnOnce()) -> Result<File, CohortError> {
     crate::class::lock_file(dir, LOCK, on_wait)
@@ -254,12 +251,12 @@ pub fn is_busy(dir: &Path) -> bool {
     crate::class::is_locked(dir, LOCK)
 }
 
-/// Reads what `sync` remembers about the class or term in `dir`, if anything.
+/// Reads what `sync` remembers about the class in `dir`, if anything.
 pub fn read_memory<T: DeserializeOwned>(dir: &Path) -> Result<Option<T>, CohortError> {
     Ok(storage::read_json(&dir.join(MEMORY), Remedy::GiveAddress)?)
 }
 
-/// Replaces what `sync` remembers about the class or term in `dir`.
+/// Replaces what `sync` remembers about the class in `dir`.
 pub fn write_memory(dir: &Path, memory: &impl Serialize) -> io::Result<()> {
     storage::write(&dir.join(MEMORY), &serde_json::to_vec(memory)?)
 }

@@ -142,16 +142,6 @@ impl HandSheet {
         remarks
     }
 
-    /// Returns the heading and the text of the cell that a new row of the sheet needs in order to
-    /// count for `student`, such as `("id", "ada")` or `("team", "red")`.
-    pub(crate) fn owner_cell<'a>(&self, student: &'a Student) -> (&'static str, &'a str) {
-        let has_own_row = !self.rows_of(student.id.as_str()).is_empty();
-        if owners::team_owner(student).is_some() && !has_own_row {
-            return ("team", &student.team);
-        }
-        ("id", student.id.as_str())
-    }
-
     fn rows(&self) -> impl Iterator<Item = &Row> {
         self.filled_rows.values().flatten()
     }

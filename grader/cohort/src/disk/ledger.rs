@@ -9,7 +9,7 @@ use fs_err as fs;
 use serde::{Deserialize, Serialize};
 
 use super::layout::LEDGER;
-use super::storage::{self, Durability, Format};
+use super::storage::{self, Format};
 
 /// The name of the file that lists the exports which moulinette wrote. Exports have a ledger of
 /// their own because only some runs write an export, and the other runs must not remove it.
@@ -29,7 +29,7 @@ pub(crate) struct Ledger {
     pub(crate) page_lacks: usize,
 }
 
-/// Replaces the outputs of a class or a term with a new set.
+/// Replaces the outputs of a class with a new set.
 pub(crate) struct Writer {
     dir: PathBuf,
     /// The digests of the outputs that were on disk at the start.
@@ -37,7 +37,6 @@ pub(crate) struct Writer {
     written: Mutex<Ledger>,
     /// The entries of the ledger for the outputs that stay as they are.
     untouched: BTreeMap<String, Option<String>>,
-    durability: Durability,
     /// The files that the instructor had written or edited, as pairs of the file's path and the
     /// path of its copy.
     pub(crate) backups: Vec<(String, String)>,
@@ -113,16 +112,7 @@ impl Writer {
     ///
     /// First makes a copy of each such file that the instructor wrote or edited. No copy is needed
     /// if `is_current(file, contents)` is true, which means that the file will keep these contents.
-    pub(crate) fn begin(
-        dir: &Path,
-        planned: BTreeSet<String>,
-        is_current: impl Fn(&str, &[u8]) -> bool,
-    ) -> io::Result<Self> {
-        Self::begin_except(dir, planned, is_current, |_| false)
-    }
-
-    /// Like [`Self::begin`], but neither writes nor removes the files for which `is_untouched` is
-    /// true.
+    /// The files for which `is_untouched` is true are neither written nor removed.
     pub(crate) fn begin_except(
         dir: &Path,
         planned: BTreeSet<String>,
@@ -176,18 +166,8 @@ impl Writer {
             digests_on_disk,
             written: Mutex::default(),
             untouched,
-            durability: Durability::Synced,
             backups,
         })
-    }
-
-    /// Returns a writer that does not wait for each file to reach the disk. If a power cut damages
-    /// a file, the next run takes the file for an edited output, and replaces it.
-    pub(crate) fn without_sync(self) -> Self {
-        Self {
-            durability: Durability::Unsynced,
-            ..self
-        }
     }
 
     /// Notes that the outputs show the class's state with this `number`, except that the class page
@@ -202,7 +182,7 @@ impl Writer {
     pub(crate) fn write(&self, file: &str, bytes: &[u8]) -> io::Result<()> {
         let digest = storage::digest(bytes);
         if self.digests_on_disk.get(file) != Some(&digest) {
-            storage::replace(&self.dir.join(file), bytes, self.durability)?;
+            storage::write(&self.dir.join(file), bytes)?;
         }
 
         let mut written = self.written.lock().unwrap_or_else(PoisonError::into_inner);

@@ -24,7 +24,6 @@ pub enum SheetError {
 /// The cells that a line is allowed to have beyond the last heading.
 #[derive(Clone, Copy)]
 enum ExtraCells {
-    Any,
     Blank,
     None,
 }
@@ -32,7 +31,6 @@ enum ExtraCells {
 impl ExtraCells {
     fn allows(self, cell: &str) -> bool {
         match self {
-            Self::Any => true,
             Self::Blank => cell.trim().is_empty(),
             Self::None => false,
         }
@@ -46,8 +44,6 @@ pub(crate) struct Sheet {
     pub(crate) lines: Vec<Vec<String>>,
     /// For each of `lines`, its line number in the file, from 1.
     pub(crate) line_numbers: Vec<u64>,
-    /// The indices of the lines that had text beyond the last heading. That text is dropped.
-    pub(crate) lines_with_extra_cells: Vec<usize>,
     pub(crate) delimiter: u8,
     has_bom: bool,
 }
@@ -57,13 +53,6 @@ impl Sheet {
     pub(crate) fn parse(bytes: &[u8]) -> Result<Self, SheetError> {
         let text = str::from_utf8(bytes).map_err(|_| SheetError::NotUtf8)?;
         Self::read(text, ExtraCells::Blank)
-    }
-
-    /// Like [`Sheet::parse`], but a line with too many cells is no error. Such lines are listed in
-    /// `lines_with_extra_cells`.
-    pub(crate) fn parse_leniently(bytes: &[u8]) -> Result<Self, SheetError> {
-        let text = str::from_utf8(bytes).map_err(|_| SheetError::NotUtf8)?;
-        Self::read(text, ExtraCells::Any)
     }
 
     /// Like [`Sheet::parse`], but also rejects the slips of a text editor that would shift or merge
@@ -102,7 +91,6 @@ impl Sheet {
             header: header.iter().map(str::to_owned).collect(),
             lines: Vec::new(),
             line_numbers: Vec::new(),
-            lines_with_extra_cells: Vec::new(),
             delimiter,
             has_bom: text.starts_with(BYTE_ORDER_MARK),
         };
@@ -114,9 +102,6 @@ impl Sheet {
             let extra_text: String = record.iter().skip(header.len()).collect();
             if record.len() > header.len() && !extra_cells.allows(&extra_text) {
                 return Err(SheetError::ExtraCells { line: line_number });
-            }
-            if !extra_text.trim().is_empty() {
-                sheet.lines_with_extra_cells.push(sheet.lines.len());
             }
 
             let mut line: Vec<String> = record.iter().map(str::to_owned).collect();

@@ -43,32 +43,17 @@ pub(crate) enum StateFormat {
     V3,
 }
 
-/// Whether a write waits for the disk.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Durability {
-    /// The file survives a power cut once it is written.
-    Synced,
-    /// A power cut may lose or damage the file.
-    Unsynced,
-}
-
 /// Replaces the file at `path` atomically, and creates missing parent folders. Waits until the file
 /// is on disk.
 pub(crate) fn write(path: &Path, bytes: &[u8]) -> io::Result<()> {
-    replace(path, bytes, Durability::Synced)
-}
-
-/// Replaces a file atomically, creating its folders. `durability` says whether to wait for the
-/// disk.
-pub(crate) fn replace(path: &Path, bytes: &[u8], durability: Durability) -> io::Result<()> {
-    write_and_rename(path, bytes, durability).map_err(|error| {
+    write_and_rename(path, bytes).map_err(|error| {
         let message = format!("cannot write `{}`: {error}", path.display());
         io::Error::new(error.kind(), message)
     })
 }
 
 /// Writes a temporary file next to `path` and renames it, so that nobody ever sees half a file.
-fn write_and_rename(path: &Path, bytes: &[u8], durability: Durability) -> io::Result<()> {
+fn write_and_rename(path: &Path, bytes: &[u8]) -> io::Result<()> {
     let folder = path.parent().unwrap_or(Path::new("."));
     create_folder(folder)?;
 
@@ -77,16 +62,12 @@ fn write_and_rename(path: &Path, bytes: &[u8], durability: Durability) -> io::Re
         .tempfile_in(folder)?;
     share_file(file.as_file(), folder)?;
     file.write_all(bytes)?;
-    if durability == Durability::Synced {
-        file.as_file().sync_all()?;
-    }
+    file.as_file().sync_all()?;
 
     #[cfg(test)]
     crate::model_test::count_operation()?;
     file.persist(path)?;
-    if durability == Durability::Synced {
-        sync_folder(folder)?;
-    }
+    sync_folder(folder)?;
     Ok(())
 }
 

@@ -3,7 +3,7 @@
 //!
 //! A teacher's grade in Moodle normally [becomes the mark](crate::class::teachers_grades), which
 //! settles such a *dispute*. Until a dispute is settled, the class lists the student, and the
-//! student gets no grade and no total for the term.
+//! student gets no grade.
 
 use std::collections::BTreeSet;
 
@@ -78,7 +78,7 @@ impl Dispute {
             return row.is_set_by_hand;
         };
 
-        // A term counts an absence as 0.
+        // An absentee has no mark, so a grade of 0 contradicts nothing.
         let is_zero_for_absence = row.status == Status::Absent && grade == 0.0;
         is_zero_for_absence || row.has_grade(grade, self.maximum)
     }
@@ -118,7 +118,7 @@ impl Dispute {
     }
 
     /// Returns the fact alone.
-    pub(crate) fn describe_fact(&self) -> String {
+    fn describe_fact(&self) -> String {
         let maximum = self.maximum;
         match (self.cause, self.grade) {
             (Cause::Grade, Some(grade)) => {
@@ -143,11 +143,7 @@ impl Dispute {
 /// Says how to make the mark of `row` agree with `grade`, which the LMS has out of `maximum`.
 pub(super) fn advise_on_keeping(grade: f64, maximum: f64, row: &Row<'_>) -> String {
     let mark = convert_to_mark(grade, maximum, row.scale).number();
-    if row.is_total {
-        format!("to keep that grade, bring the total to {mark}")
-    } else {
-        format!("to keep that grade, add an adjustment with `mark = {mark}`")
-    }
+    format!("to keep that grade, add an adjustment with `mark = {mark}`")
 }
 
 impl Class {

@@ -17,17 +17,13 @@ use crate::class::teachers_grades::convert_to_mark;
 use crate::disk::sheet;
 use crate::disk::storage::{self, Format, Remedy};
 use crate::{CohortError, Row, StudentId};
-use moulinette_model::points::Points;
 
-/// The exports of one class or term to one LMS.
+/// The exports of one class to one LMS.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 pub struct History {
     format: Format,
     /// The history of each student, by [`LmsGrade::key`].
     lines: BTreeMap<String, LineHistory>,
-    /// The mark of each student whose grade was last sent or confirmed through the web services.
-    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    pub(super) sent_marks: BTreeMap<StudentId, Points>,
 }
 
 /// A student's grade as a CSV file from the LMS shows it.

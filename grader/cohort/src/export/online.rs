@@ -14,13 +14,10 @@ use super::history::{History, LmsGrade};
 use super::recipients::{self, Refusal};
 use super::{Dispute, SERVICES, Withheld};
 use crate::class::synced::Participant;
-use crate::uploads::matching;
-use crate::uploads::roster::Line;
 use crate::uploads::worksheet_wording::Stage;
-use crate::{CohortError, Concern, Row, Student, StudentId};
-use moulinette_model::points::Points;
+use crate::{CohortError, Concern, Row, StudentId};
 
-/// The grades that a class or a term has sent to one assignment in Moodle.
+/// The grades that a class has sent to one assignment in Moodle.
 #[derive(Debug)]
 pub struct SentGrades {
     dir: PathBuf,
@@ -102,7 +99,7 @@ impl ShownGrade {
 }
 
 impl SentGrades {
-    /// Reads the grades that were sent from the class or term in `dir`. `maximum` is Moodle's grade
+    /// Reads the grades that were sent from the class in `dir`. `maximum` is Moodle's grade
     /// for full points.
     pub fn open(dir: &Path, maximum: f64) -> Result<Self, CohortError> {
         Ok(Self {
@@ -136,13 +133,6 @@ impl SentGrades {
             ..LmsGrade::default()
         };
         self.history.add(&target, grade);
-    }
-
-    /// Records that Moodle has the grade for the mark of `row`, at the instructor's request.
-    pub fn confirm_mark(&mut self, row: &Row<'_>) {
-        if let Some(mark) = row.mark {
-            self.history.sent_marks.insert(row.student.id.clone(), mark);
-        }
     }
 
     /// Returns the mark of `row` as a grade in Moodle, which is at most the maximum.
@@ -256,32 +246,4 @@ pub(crate) fn read_online_disputes(
         .into_disputes()
         .map(|it| (it.student.clone(), it))
         .collect())
-}
-
-/// Reads the marks whose grades `sync` has last sent from the class in `dir`.
-pub(crate) fn read_sent_marks(dir: &Path) -> Result<BTreeMap<StudentId, Points>, CohortError> {
-    let history = History::read(dir, SERVICES)?.unwrap_or_default();
-    Ok(history.sent_marks)
-}
-
-/// Returns the row of each of `participants` who certainly has one among the `rows` of a term, by
-/// Moodle's ID of the user.
-pub fn match_rows<'r, 'a>(
-    rows: &'r [Row<'a>],
-    participants: &[Participant],
-) -> BTreeMap<u64, &'r Row<'a>> {
-    let lines: Vec<Line> = participants.iter().map(|it| it.to_line(None)).collect();
-    let students: Vec<&Student> = rows.iter().map(|row| row.student).collect();
-
-    let mut rows_by_user: BTreeMap<u64, Vec<&Row<'_>>> = BTreeMap::new();
-    for (row, matched) in rows.iter().zip(matching::find_lines(&students, &lines)) {
-        for line in matched.unwrap_or_default() {
-            let user = participants[line].user;
-            rows_by_user.entry(user).or_default().push(row);
-        }
-    }
-
-    rows_by_user.retain(|_, rows| rows.len() == 1);
-    let certain = rows_by_user.into_iter();
-    certain.map(|(user, rows)| (user, rows[0])).collect()
 }

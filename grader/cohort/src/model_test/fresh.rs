@@ -2,8 +2,8 @@
 //!
 //! The new class gets the current course, each student's kept attempts with their true times, and
 //! the decisions with the attempts that their authors saw. It has no teams and no history. A mark
-//! or a term's total may differ only if the student is listed, and in a *calm* sequence, where
-//! nothing is doubtful, hardly anybody may be listed.
+//! may differ only if the student is listed, and in a *calm* sequence, where nothing is doubtful,
+//! hardly anybody may be listed.
 //!
 //! `MOULINETTE_TESTS_CHANGES=0..10000` selects the seeds.
 
@@ -26,7 +26,6 @@ use runs::{Directory, Plan};
 /// The most steps of a sequence after its first download.
 const STEPS: usize = 6;
 const LISTED: &str = "calm students who are listed";
-const AWAITED: &str = "calm totals that need hand marks for another attempt";
 
 /// The things that can happen in a step, apart from marking.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -299,14 +298,12 @@ impl Sequence {
         &self.class.state.marks[&StudentId::new(student)]
     }
 
-    /// Compares the marks and the totals with those of a new class.
+    /// Compares the marks with those of a new class.
     fn compare(&mut self) {
         let mut new = Directory::new();
         self.desk.write_anew(&new, &self.lms, self.plan);
         new.run(self.plan, &self.lms.kept_attempts(), true).unwrap();
 
-        let totals = self.class.term(self.plan);
-        let new_totals = new.term(self.plan);
         for student in STUDENTS {
             let id = StudentId::new(student);
             let outcome = self.outcome(student).clone();
@@ -322,22 +319,12 @@ impl Sequence {
                 self.count("listed marks that differ");
             }
 
-            let (total, is_listed_in_term) = totals[&id];
-            let (expected_total, _) = new_totals[&id];
-            let is_in_doubt = outcome.concerns.iter().any(|it| *it != Concern::Absent);
-            let is_as_certain = is_listed_in_term || (!is_in_doubt && total == expected_total);
-            assert!(is_as_certain, "{student}: {total:?} for {outcome:?}");
-
             if self.is_calm {
                 self.count("calm students");
 
-                // Free late days can make an attempt the best that nobody has marked by hand.
-                let awaits_other_attempt = self.plan.is_best && expected_total.is_none();
-                if is_listed || (is_listed_in_term && !awaits_other_attempt) {
+                if is_listed {
                     self.count(LISTED);
                     eprintln!("{}: {student} is listed", self.log[0]);
-                } else if is_listed_in_term {
-                    self.count(AWAITED);
                 }
             }
         }
@@ -378,7 +365,6 @@ fn changed_classes_agree_with_new_ones() {
     }
 
     let listed = tally.remove(LISTED).unwrap_or(0);
-    tally.entry(AWAITED.to_owned()).or_default();
     let calm = tally.get("calm students").copied().unwrap_or(0);
     eprintln!("{tally:#?}");
     eprintln!("No mark differs unless it is listed. Listed in calm sequences: {listed} of {calm}.");

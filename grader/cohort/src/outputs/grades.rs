@@ -39,7 +39,7 @@ pub(crate) fn writer() -> csv::Writer<Vec<u8>> {
 
 /// Returns two cells for the student: `attention`, with the kinds of attention, and `notes`, with
 /// their texts.
-pub(crate) fn attention_cells(row: &Row<'_>) -> [String; 2] {
+fn attention_cells(row: &Row<'_>) -> [String; 2] {
     let notes = Vec::from_iter(row.attention.iter().map(|item| item.text.as_str()));
     [row.list_concerns(), notes.join("; ")]
 }

@@ -90,7 +90,7 @@ fn name_assignment(state: &ClassState) -> String {
 }
 
 /// Returns the list of what needs attention, as a page shows it.
-pub(crate) fn list_attention(attention: &AttentionList<'_>) -> Vec<class::Attention> {
+fn list_attention(attention: &AttentionList<'_>) -> Vec<class::Attention> {
     let mut items = Vec::new();
     for (item, students) in attention {
         items.push(class::Attention {

@@ -125,7 +125,7 @@ impl<'a> Reports<'a> {
             return false;
         }
 
-        let own_rules = self.scorer.rules_of(student, 0);
+        let own_rules = self.scorer.rules_of(student);
         exercises.any(|id| {
             let for_class = catalog.rules.withheld_until(id, now);
             for_class.or(own_rules.withheld_until(id, now)).is_some()
@@ -171,7 +171,7 @@ impl<'a> Reports<'a> {
             grading.session.notes.push(msg!("note-not-accepted"));
         }
 
-        let mut card = grading.score(&self.public, &self.scorer.rules_of(student, 0));
+        let mut card = grading.score(&self.public, &self.scorer.rules_of(student));
         card.letter = None;
 
         let reader = Student {

@@ -64,8 +64,6 @@ pub struct Row<'a> {
     pub(crate) attempt: Option<usize>,
     /// Whether an adjustment that applies sets the student's whole mark.
     pub(crate) is_set_by_hand: bool,
-    /// Whether the mark is the total of a term, which no adjustment can set.
-    pub(crate) is_total: bool,
     /// The things about this student that need attention, most urgent first.
     pub attention: Vec<Attention>,
 }
@@ -89,7 +87,6 @@ impl<'a> Row<'a> {
             exercises: BTreeMap::new(),
             attempt: None,
             is_set_by_hand: false,
-            is_total: false,
             attention: Vec::new(),
         }
     }

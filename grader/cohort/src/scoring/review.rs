@@ -28,7 +28,7 @@ pub(crate) fn review(scorer: &Scorer<'_>, entry: &mut Entry<'_>) {
 
     let mut items = student.attention.clone();
     items.extend(review_status(row));
-    items.extend(review_moodle(row));
+    items.extend(review_early_files(row));
 
     if let Some(card) = &entry.card {
         // Report refused or misplaced files, public signatures that differ from the starter's, and
@@ -218,20 +218,16 @@ fn review_team(state: &ClassState, student: &Student) -> Option<Attention> {
     Some(Attention::new(Concern::Roster, text))
 }
 
-/// Returns remarks on the facts in Moodle that the mark in `row` may not reflect.
-fn review_moodle(row: &Row<'_>) -> Vec<Attention> {
-    let mut items = Vec::new();
-    if row.student.has_early_files && row.days_late > 0 && !row.is_set_by_hand {
-        let text = "the submission was saved after the due date, but its files are older; if the \
-                    work was on time, grant an extension in Moodle";
-        items.push(Attention::new(Concern::Time, text));
+/// Returns a remark if Moodle has a late submission whose files are from before the due date.
+fn review_early_files(row: &Row<'_>) -> Option<Attention> {
+    let may_be_on_time = row.student.has_early_files && row.days_late > 0;
+    if !may_be_on_time || row.is_set_by_hand {
+        return None;
     }
-    if row.student.is_excluded && row.status != Status::Excused {
-        let text = "Moodle's gradebook excludes or drops this grade; if the mark should not count \
-                    for the term, excuse the student in adjustments.toml";
-        items.push(Attention::new(Concern::Conflict, text));
-    }
-    items
+
+    let text = "the submission was saved after the due date, but its files are older; if the work \
+                was on time, grant an extension in Moodle";
+    Some(Attention::new(Concern::Time, text))
 }
 
 /// Returns a remark with the reason for the student's status, unless the status is `graded` or

@@ -22,7 +22,7 @@ pub(crate) use columns::canvas_assignment;
 use columns::{Column, Columns};
 use deadlines::TOLERANCE;
 use parsing::LineError;
-pub(crate) use parsing::{parse_each_line, parse_lines};
+pub(crate) use parsing::parse_lines;
 
 /// The reason why a file is no roster, with its remedy.
 #[derive(Debug, thiserror::Error)]
@@ -139,15 +139,6 @@ impl Roster {
     /// Returns whether a Moodle worksheet has served as this roster, or has completed it.
     pub(crate) fn has_worksheet(&self) -> bool {
         !self.is_synced && self.lines.iter().any(|line| line.moodle.is_some())
-    }
-
-    /// Returns Moodle's status of the student's latest attempt, if a worksheet gave that status.
-    pub(crate) fn moodle_stage(&self, student: &Student) -> Option<Stage> {
-        let line = self
-            .lines
-            .iter()
-            .find(|line| line.student.id == student.id)?;
-        Some(line.moodle.as_ref()?.stage)
     }
 
     /// Parses the contents of a CSV file as a roster. Times without a UTC offset are in `zone`.

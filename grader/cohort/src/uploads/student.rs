@@ -105,9 +105,6 @@ pub struct Student {
     /// Whether the last upload was saved in Moodle after the due date, but has only older files.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub(crate) has_early_files: bool,
-    /// Whether Moodle's gradebook leaves the student's grade out of its total.
-    #[serde(skip_serializing_if = "std::ops::Not::not")]
-    pub(crate) is_excluded: bool,
     /// In a synced class, the index of the student's last upload, even if it could not be read.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) last_synced_upload: Option<usize>,

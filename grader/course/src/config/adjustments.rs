@@ -31,7 +31,7 @@ pub struct AdjustmentsFile {
     excuse: Vec<ExcuseTable>,
 }
 
-/// Takes the assignment out of one student's total for the term.
+/// Excuses one student from the assignment. The student gets no mark.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[schemars(deny_unknown_fields)]
 struct ExcuseTable {
@@ -80,8 +80,8 @@ struct ChoiceTable {
 }
 
 /// Parses the instructor's decisions in `text`, the contents of the `adjustments.toml` at `path`:
-/// adjustments of marks, choices of the attempt that counts, and excuses, which take the assignment
-/// out of a student's total for the term.
+/// adjustments of marks, choices of the attempt that counts, and excuses, which leave a student
+/// without a mark.
 ///
 /// The decisions may name only the given `members` (students) of the class and the given
 /// `exercises`. Marks must fit on the `scale`.
@@ -213,7 +213,7 @@ impl<'a> Reader<'a, '_> {
         }
     }
 
-    /// Records each `[[excuse]]`, which takes the assignment out of a student's total for the term.
+    /// Records each `[[excuse]]`, which leaves a student without a mark.
     /// A student may have only one excuse.
     fn add_excuses(&mut self, tables: Vec<ExcuseTable>) {
         let students = tables.iter().map(|table| &table.student);

@@ -21,10 +21,8 @@ use moulinette_model::rules::{
     BonusLimit, CourseRules, HiddenResults, LatePolicy, Letter, Letters, LettersError,
 };
 use moulinette_model::scale::Scale;
-use moulinette_model::term::TermRules;
 
 mod schedule;
-mod term;
 
 use schedule::Resolver;
 
@@ -78,9 +76,6 @@ pub struct CourseFile {
     /// Weights of exercises in the mean. Other exercises weigh 1.
     #[serde(default)]
     weights: BTreeMap<ExerciseId, Weight>,
-    /// The rules for the total of a term.
-    #[serde(default)]
-    term: TermRules,
     /// Named groups of exercises.
     #[serde(default)]
     assignment: Vec<AssignmentTable>,
@@ -131,14 +126,6 @@ struct AssignmentTable {
     /// The dates that replace `due`, by the `section` of the roster.
     #[serde(default)]
     sections: BTreeMap<String, DateValue>,
-    /// The weight in the total of a term, or in its category. Defaults to 1.
-    #[serde(default)]
-    weight: Weight,
-    /// The name of the `[[term.category]]` in which it counts.
-    category: Option<String>,
-    /// The most free late days that a student can spend on it. Defaults to the limit in `[term]`.
-    #[schemars(range(max = 365))]
-    max_free_late_days: Option<u32>,
 }
 
 /// A date with an optional time and UTC offset, quoted or not.
@@ -168,7 +155,6 @@ fn to_rules(
 
     // Lints of the whole course cannot name a requirement, hence the empty list.
     lints::validate(&file.lint, &[], source);
-    term::validate(&file.term, &file.assignment, source);
     let languages = parse_languages(file.languages, source);
     let letters = parse_letters(file.letter, source);
     let zone = file.time_zone.map(|name| find_zone(&name, source));
@@ -207,7 +193,6 @@ fn to_rules(
         extensions: file.extensions,
         requires_completions: false,
         attempts: file.attempts,
-        term: file.term,
         hidden_results: file.hidden_results,
         penalties: file.penalties,
         lints: file.lint,

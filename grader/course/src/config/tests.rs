@@ -13,7 +13,6 @@ use moulinette_model::points::Points;
 use moulinette_model::rubric::{Rubric, Rule, Visibility};
 use moulinette_model::rules::CourseRules;
 
-mod term;
 mod verdict_rules;
 
 const EXERCISE: &str = r#"id = "ex07"
@@ -442,10 +441,7 @@ fn assert_ranges<F: schemars::JsonSchema, T>(
 #[test]
 fn schemas_have_the_ranges_that_are_enforced() {
     let undated = COURSE.split("[[assignment]]").next().unwrap();
-    assert_ranges::<super::CourseFile, _>(
-        &format!("scale = 20\nterm = {{ drop_lowest = 1, free_late_days = 2 }}\n{undated}"),
-        read_course,
-    );
+    assert_ranges::<super::CourseFile, _>(&format!("scale = 20\n{undated}"), read_course);
     assert_ranges::<super::RubricFile, _>(&format!("critical_cap = 40\n{RUBRIC}"), read_rubric);
     assert_ranges::<Exercise, _>(EXERCISE, read_exercise);
 }

@@ -66,43 +66,6 @@ adjusted-mark = Adjusted the mark from { $before } to { $after }: { $reason }
 adjusted-exercise = Adjusted { $exercise } from { $before } to { $after }: { $reason }
 trust = Points reported by the submission's process (public tests, allocations): { $inside }. Verified by the judge: { $outside }.
 
-## The statement of a term
-
-term-title = Statement for the term
-term-total = Total { $mark } / { $scale }
-term-no-total = No total yet: a mark is pending
-term-all-excused = No total: all work is excused
-term-column-category = Category
-term-column-due = Due
-term-column-late = Days late
-term-column-free = Free days used
-term-column-weight = Weight
-term-kept = late work keeps { $percent } %
-term-without-free-days = { $mark } without free days
-term-free-limit =
-    { $count ->
-        [0] free days cannot be used here
-        [one] at most one free day can be used here
-       *[other] at most { $count } free days can be used here
-    }
-term-replaced = mark set by the instructor: { $reason }
-term-adjusted = mark adjusted by the instructor: { $reason }
-term-excused = excused: { $reason }
-term-excused-plainly = excused
-term-pending = no final mark yet
-term-dropped = dropped
-term-calculation = Calculation
-term-total-formula = Total: { $formula }
-term-rule-free = Free late days: { $used } of { $budget } used. They are spent in the order of the due dates, before any mark is dropped. Only the other days late cost points.
-term-rule-drop =
-    { $count ->
-        [one] The lowest mark is dropped, unless it is the only one.
-       *[other] The { $count } lowest marks are dropped, but one mark always stays.
-    }
-term-rule-mean = The total is the weighted mean of the marks that count, rounded to two decimals. Work that was not submitted counts as 0, and excused work is left out.
-term-rule-categories = Each category has the weighted mean of its marks that count. The total is the weighted mean of the categories, which are rounded only to show them. Work that was not submitted counts as 0. Excused work is left out, and so is a category without a mark.
-term-rule-pending = Free late days are spent and marks are dropped once every mark is final.
-
 ## Gates
 
 gates-failed =

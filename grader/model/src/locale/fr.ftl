@@ -70,43 +70,6 @@ adjusted-mark = Note ajustée de { $before } à { $after } : { $reason }
 adjusted-exercise = Exercice { $exercise } ajusté de { $before } à { $after } : { $reason }
 trust = Points déclarés par le processus du rendu (tests publics, allocations) : { $inside }. Vérifiés par le juge : { $outside }.
 
-## The statement of a term
-
-term-title = Relevé du semestre
-term-total = Moyenne { $mark } / { $scale }
-term-no-total = Pas encore de moyenne : une note est en attente
-term-all-excused = Pas de moyenne : dispense pour tous les devoirs
-term-column-category = Catégorie
-term-column-due = Échéance
-term-column-late = Jours de retard
-term-column-free = Jours de grâce utilisés
-term-column-weight = Coefficient
-term-kept = le travail en retard garde { $percent } %
-term-without-free-days = { $mark } sans les jours de grâce
-term-free-limit =
-    { $count ->
-        [0] aucun jour de grâce n'est utilisable ici
-        [one] un seul jour de grâce est utilisable ici
-       *[other] au plus { $count } jours de grâce sont utilisables ici
-    }
-term-replaced = note fixée par l'enseignant : { $reason }
-term-adjusted = note ajustée par l'enseignant : { $reason }
-term-excused = dispense : { $reason }
-term-excused-plainly = dispense
-term-pending = pas encore de note définitive
-term-dropped = note écartée
-term-calculation = Calcul
-term-total-formula = Moyenne générale : { $formula }
-term-rule-free = Jours de grâce utilisés : { $used } sur { $budget }. Ils sont décomptés dans l'ordre des échéances, avant d'écarter une note. Seuls les autres jours de retard coûtent des points.
-term-rule-drop =
-    { $count ->
-        [one] La note la plus basse est écartée, sauf si c'est la seule.
-       *[other] Les { $count } notes les plus basses sont écartées, mais il reste toujours une note.
-    }
-term-rule-mean = La moyenne est pondérée par les coefficients des notes retenues, puis arrondie à deux décimales. Un devoir non rendu compte pour 0, et un devoir avec dispense ne compte pas.
-term-rule-categories = Chaque catégorie a la moyenne pondérée de ses notes retenues. La moyenne générale est pondérée par les coefficients des catégories, dont les moyennes ne sont arrondies que pour l'affichage. Un devoir non rendu compte pour 0. Un devoir avec dispense ne compte pas, ni une catégorie sans note.
-term-rule-pending = Les jours de grâce sont décomptés et les notes écartées une fois toutes les notes définitives.
-
 ## Gates
 
 gates-failed =

@@ -96,13 +96,13 @@ impl Exchange<'_> {
             sending,
             participants: &participants,
             rows: rows.iter().map(|(user, row)| (*user, row)).collect(),
-            release: Some(Release {
+            release: Release {
                 work,
                 earlier_work: round.memory.graded.clone(),
                 course_due: list_due_dates(&round.catalog).pop().unwrap_or(0),
                 zone: round.catalog.rules.time_zone.clone(),
                 due_dates: BTreeMap::new(),
-            }),
+            },
         };
         sender.run()
     }

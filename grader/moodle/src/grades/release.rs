@@ -38,8 +38,7 @@ enum Deadline {
 impl Sender<'_> {
     /// Returns whether `user` may have the final report on the present work already.
     pub(super) fn is_released(&self, user: u64) -> bool {
-        let release = self.release.as_ref();
-        release.is_none_or(|it| it.earlier_work.get(&user) == it.work.get(&user))
+        self.release.earlier_work.get(&user) == self.release.work.get(&user)
     }
 
     /// Returns the reason why the `members` of one owner must not get their grades yet, if any.
@@ -61,13 +60,9 @@ impl Sender<'_> {
 
     /// Names the students who can still upload on time, and could be shown a final report.
     pub(super) fn name_running_extensions(&mut self) -> Result<(), SyncError> {
-        let Some(release) = &self.release else {
-            return Ok(());
-        };
-
         // Each date takes a request, so a class without a new grade is passed over.
-        let general_due = release.course_due.max(self.moodle.settings.duedate);
-        if release.due_dates.is_empty() || general_due >= self.moodle.client.time() {
+        let general_due = self.release.course_due.max(self.moodle.settings.duedate);
+        if self.release.due_dates.is_empty() || general_due >= self.moodle.client.time() {
             return Ok(());
         }
 
@@ -84,16 +79,13 @@ impl Sender<'_> {
 
     /// Reads the due date of `user`, which Moodle is asked for only once.
     fn read_deadline(&mut self, user: u64) -> Result<Deadline, SyncError> {
-        let Some(release) = &mut self.release else {
-            return Ok(Deadline::Passed);
-        };
-        let in_moodle = match release.due_dates.get(&user) {
+        let in_moodle = match self.release.due_dates.get(&user) {
             Some(known) => known.clone(),
             None => self.moodle.read_due_date(user)?,
         };
-        release.due_dates.insert(user, in_moodle.clone());
+        self.release.due_dates.insert(user, in_moodle.clone());
 
-        let other_due = release.course_due.max(self.snapshot.extension(user));
+        let other_due = self.release.course_due.max(self.snapshot.extension(user));
         let due = match in_moodle {
             Ok(due) => due.max(other_due),
             Err(reason) => return Ok(Deadline::Unknown { reason }),
@@ -103,6 +95,6 @@ impl Sender<'_> {
         }
 
         let time = Timestamp::from_second(due).unwrap_or(Timestamp::MAX);
-        Ok(Deadline::Upcoming(dates::show(time, &release.zone)))
+        Ok(Deadline::Upcoming(dates::show(time, &self.release.zone)))
     }
 }

@@ -315,11 +315,6 @@ impl Services<'_> {
         let mut rows = Vec::new();
         for (&id, user) in &self.site.users {
             if id == wanted || (wanted == 0 && !user.is_suspended) {
-                // An empty grade hides its exclusion.
-                let status = match user.gradebook {
-                    None => Some("novalue"),
-                    Some(_) => user.is_excluded.then_some("dropped"),
-                };
                 let percentage = user.gradebook.map_or("-".to_owned(), |grade| {
                     format!(
                         "{:.*} %",
@@ -332,7 +327,7 @@ impl Services<'_> {
                     "graderaw": user.gradebook, "gradeishidden": user.is_hidden,
                     "gradeislocked": self.site.is_column_locked,
                     "gradeisoverridden": user.is_overridden,
-                    "gradedategraded": user.overridden_at, "status": status,
+                    "gradedategraded": user.overridden_at,
                     "percentageformatted": percentage,
                 });
                 let total =

@@ -87,8 +87,6 @@ pub struct User {
     pub is_hidden: bool,
     /// The time of the override in the gradebook.
     pub overridden_at: Option<i64>,
-    /// Whether the gradebook excludes the grade from its total.
-    pub is_excluded: bool,
 }
 
 #[derive(Debug, Clone)]
@@ -338,7 +336,6 @@ impl Site {
         let student = self.users.entry(user).or_default();
         student.gradebook = None;
         student.is_overridden = false;
-        student.is_excluded = false;
     }
 
     /// Sets a new `maximum`, and rescales the grades. Their graders and times stay, and so do

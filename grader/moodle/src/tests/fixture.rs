@@ -13,7 +13,7 @@ use tempfile::TempDir;
 use crate::testing::{Site, StandIn, TOKEN};
 use crate::{Address, Connection, Host, Sending, Service, SyncError, Token};
 use moulinette_cohort::export::Withheld;
-use moulinette_cohort::{Class, Record, Settings, Term, Update, Upload};
+use moulinette_cohort::{Class, Record, Settings, Update, Upload};
 use moulinette_course::Course;
 use moulinette_course::catalog::{Catalog, Package, read_rules};
 use moulinette_course::suite::listing::{Listed, Listing, TargetKind};
@@ -330,19 +330,15 @@ impl Fixture {
         class.list_lms_conflicts(&rules).unwrap().len()
     }
 
-    pub fn term(&self) -> Term {
-        let read = |course: &Course, _: &[_]| Ok(read_catalog(course, None));
-        let course = self.course.borrow();
-        Term::open(&[self.dir()], &course, &course, &read).unwrap()
-    }
-
-    /// Returns each student's total for a term of this class alone.
-    pub fn totals(&self) -> Vec<Option<f64>> {
-        let term = self.term();
-        let rows = term.totals().unwrap().rows;
-        rows.iter()
-            .map(|row| row.mark.map(|it| it.number()))
-            .collect()
+    /// Returns each student's mark in `grades.csv`, unless the mark waits for the instructor.
+    pub fn settled_marks(&self) -> Vec<Option<f64>> {
+        let mut marks = Vec::new();
+        for (mark, attention) in self.column("mark").iter().zip(self.column("attention")) {
+            let mut concerns = attention.split(' ');
+            let waits = concerns.any(|it| matches!(it, "conflict" | "decision" | "failed"));
+            marks.push(mark.parse().ok().filter(|_| !waits));
+        }
+        marks
     }
 
     /// Returns the cells of one column of `grades.csv`.

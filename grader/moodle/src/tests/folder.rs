@@ -125,9 +125,9 @@ fn marks_follow_the_due_date_in_moodle() {
     ] {
         week.moodle.site().due = due;
         week.sync();
-        assert_eq!(week.totals(), [Some(mark)]);
+        assert_eq!(week.settled_marks(), [Some(mark)]);
         week.rescore();
-        assert_eq!(week.totals(), [Some(mark)]);
+        assert_eq!(week.settled_marks(), [Some(mark)]);
     }
 }
 

@@ -73,7 +73,7 @@ impl World {
         let user = self.dice.pick(&USERS);
         site.now += self.dice.pick(&[0, 0, 1, 100, 30_000]);
 
-        match self.dice.below(22) {
+        match self.dice.below(21) {
             0..=7 if site.can_upload(user) => {
                 upload(site, user, count, self.dice.below(16) as u8);
                 if site.has_drafts && !self.dice.one_in(4) {
@@ -110,7 +110,6 @@ impl World {
                 site.enrol_again(user);
                 site.writes.clear();
             }
-            19 => site.users.get_mut(&user).unwrap().is_excluded = true,
             _ if site.has_workflow => site.release(user),
             _ if site.has_groups => {
                 site.users.get_mut(&user).unwrap().group = 1 + self.dice.below(2)
@@ -309,7 +308,7 @@ fn check_reports(fixture: &Fixture, world: &mut World) {
     }
 }
 
-/// Sends the grades once all work is due. Asserts that each total is the grade in the gradebook,
+/// Sends the grades once all work is due. Asserts that each mark is the grade in the gradebook,
 /// and that this grade has the report that explains it.
 fn check_grades(fixture: &Fixture, world: &mut World) {
     fixture.moodle.site().now += 200_000;
@@ -327,20 +326,25 @@ fn check_grades(fixture: &Fixture, world: &mut World) {
     }
 
     let printed = result.unwrap();
-    let mut term = fixture.term();
-    term.hold_back_unsent_marks().unwrap();
-    for (row, (&id, user)) in term.totals().unwrap().rows.iter().zip(&site.users) {
-        let Some(total) = row.mark else { continue };
+    for (mark, (&id, user)) in fixture.settled_marks().into_iter().zip(&site.users) {
+        let Some(mark) = mark else { continue };
+        let says = |words| printed.contains(&format!("(Example {id}): {words}"));
+        if says("no grade") || says("no new grade") {
+            continue;
+        }
+
         let Some(grade) = user.gradebook else {
             let is_told = printed.contains("its gradebook has not");
-            assert!(total.number() == 0.0 || is_told, "user {id}: {printed}");
+            assert!(is_told, "user {id}: {printed}");
             continue;
         };
+
+        // A mark is out of 20, and has two decimals.
+        let difference = (grade * 20.0 / maximum - mark).abs();
         assert!(
-            row.has_grade(grade, maximum),
-            "user {id} has {grade} for {total}: {printed}"
+            difference < 0.01,
+            "user {id} has {grade} for {mark}: {printed}"
         );
-        assert!(!user.is_excluded, "the exclusion of user {id} is ignored");
 
         if user.is_overridden && site.reopen_method != "manual" {
             continue;

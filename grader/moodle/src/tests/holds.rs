@@ -1,10 +1,7 @@
-//! Grades and totals that must wait for the instructor, and what the instructor is told.
+//! Grades that must wait for the instructor, and what the instructor is told.
 
-use std::cell::RefCell;
-
-use super::fixture::{DUE, Fixture, upload};
+use super::fixture::{Fixture, upload};
 use crate::testing::{Entered, Fault, Site};
-use crate::{Sending, send_totals};
 use moulinette_cohort::export::Withheld;
 
 /// Returns a class whose only student has work that earns 10 of 20.
@@ -22,32 +19,6 @@ pub fn enter(fixture: &Fixture, grade: f64) {
         ..Entered::default()
     };
     fixture.moodle.site().enter(11, entered);
-}
-
-/// Runs `term --moodle --apply` for `class`, with the assignment of `target`. Returns the log.
-fn send_term(class: &Fixture, target: &Fixture) -> String {
-    let dir = class.path("term");
-    class.sync();
-    let mut term = class.term();
-    term.hold_back_unsent_marks().unwrap();
-    let mut totals = term.totals().unwrap();
-    term.publish(&mut totals, &dir).unwrap();
-
-    let sending = Sending {
-        applies: true,
-        allowed: Vec::new(),
-    };
-    let printed = RefCell::new(String::new());
-    let log = |line: &str| printed.borrow_mut().push_str(line);
-    send_totals(
-        &dir,
-        target.connect().unwrap(),
-        &totals.rows,
-        &sending,
-        &log,
-    )
-    .unwrap();
-    printed.take()
 }
 
 #[test]
@@ -82,10 +53,13 @@ fn withdrawn_grade_is_sent_again_only_on_request() {
                 .unwrap()
                 .contains("has been cleared")
         );
-        assert_eq!([fixture.gradebook(), fixture.totals()], [[None]; 2]);
+        assert_eq!([fixture.gradebook(), fixture.settled_marks()], [[None]; 2]);
 
         fixture.grades(true, &[Withheld::Overwrite]).unwrap();
-        assert_eq!([fixture.gradebook(), fixture.totals()], [[Some(10.0)]; 2]);
+        assert_eq!(
+            [fixture.gradebook(), fixture.settled_marks()],
+            [[Some(10.0)]; 2]
+        );
         assert_eq!(fixture.column("attention"), [""]);
     }
 }
@@ -116,81 +90,11 @@ fn reopened_attempt_is_no_withdrawal() {
     fixture.moodle.site().reopen(11);
     let printed = fixture.grades(false, &[]).unwrap();
     assert!(printed.contains("10.00, which Moodle has already"));
-    assert_eq!(fixture.totals(), [Some(10.0)]);
+    assert_eq!(fixture.settled_marks(), [Some(10.0)]);
 
     fixture.resubmit(11, 2, 0b0111);
     fixture.grades(true, &[]).unwrap();
     assert_eq!(fixture.gradebook(), [Some(15.0)]);
-}
-
-#[test]
-fn total_waits_for_the_grade_of_the_present_mark() {
-    let class = with_upload();
-    let target = Fixture::new(Site::new(1));
-    class.grades(false, &[]).unwrap();
-    assert!(send_term(&class, &target).contains("--grades --apply"));
-    assert!(target.moodle.site().writes.is_empty());
-
-    class.grades(true, &[]).unwrap();
-    send_term(&class, &target);
-    assert_eq!(target.gradebook(), [Some(10.0)]);
-
-    // The next upload passes the secret test.
-    let writes = target.moodle.site().writes.clone();
-    class.resubmit(11, 2, 0b0111);
-    class.sync();
-    send_term(&class, &target);
-    assert_eq!(target.moodle.site().writes, writes);
-
-    // A total can be withdrawn too.
-    class.grades(true, &[]).unwrap();
-    enter(&target, -1.0);
-    assert!(send_term(&class, &target).contains("has been cleared"));
-    assert_eq!(target.gradebook(), [None]);
-}
-
-#[test]
-fn total_waits_for_a_new_grade_after_an_extension_or_an_override() {
-    let mut site = Site::new(3);
-    site.now = DUE + 60;
-    for user in 11..=13 {
-        upload(&mut site, user, 1, 0b1111);
-    }
-    let class = Fixture::new(site);
-    let target = Fixture::new(Site::new(3));
-    class.grades(true, &[Withheld::Late]).unwrap();
-
-    let mut site = class.moodle.site();
-    site.users.get_mut(&11).unwrap().extension = DUE + 120;
-    site.users.get_mut(&12).unwrap().overridden_due = DUE + 120;
-    site.now = DUE + 200;
-    drop(site);
-    send_term(&class, &target);
-    assert_eq!(target.gradebook(), [None, None, Some(18.0)]);
-
-    class.grades(true, &[Withheld::Late]).unwrap();
-    send_term(&class, &target);
-    assert_eq!(target.gradebook(), [Some(20.0), Some(20.0), Some(18.0)]);
-}
-
-#[test]
-fn absentee_who_has_uploaded_since_gets_no_total_of_zero() {
-    let class = Fixture::new(Site::new(2));
-    let target = Fixture::new(Site::new(2));
-    class.grades(true, &[]).unwrap();
-
-    class.resubmit(11, 1, 0b0011);
-    send_term(&class, &target);
-    assert_eq!(target.gradebook(), [None, Some(0.0)]);
-    let grades = std::fs::read_to_string(class.path("term/grades.csv")).unwrap();
-    assert!(
-        grades.contains("pending") && !grades.contains("10.00"),
-        "{grades}"
-    );
-
-    class.grades(true, &[]).unwrap();
-    send_term(&class, &target);
-    assert_eq!(target.gradebook(), [Some(10.0), Some(0.0)]);
 }
 
 #[test]
@@ -217,7 +121,7 @@ fn resubmission_does_not_undo_a_penalty_in_moodle() {
     let printed = fixture.grades(true, &[]).unwrap();
     assert!(printed.contains("is for attempt 2 alone"), "{printed}");
     assert_eq!(
-        [fixture.gradebook(), fixture.totals()],
+        [fixture.gradebook(), fixture.settled_marks()],
         [[Some(11.0)], [None]]
     );
 }

@@ -88,7 +88,7 @@ fn preview_names_running_extensions_and_their_uploads_count() {
         upload(&mut fixture.moodle.site(), user, 2, 0b1111);
     }
     fixture.sync();
-    assert_eq!(fixture.totals(), [10.0, 20.0, 20.0].map(Some));
+    assert_eq!(fixture.settled_marks(), [10.0, 20.0, 20.0].map(Some));
 }
 
 #[test]
@@ -114,7 +114,7 @@ fn late_upload_after_a_final_report_counts_only_once_accepted() {
         let fixture = with_upload_after_final_report(11);
         assert!(has_final_report(&fixture));
         assert_eq!(fixture.column("mark")[0], "10.00");
-        assert_eq!(fixture.totals()[0], None);
+        assert_eq!(fixture.settled_marks()[0], None);
 
         decide(&fixture);
         fixture.moodle.site().now += 1000;
@@ -128,7 +128,7 @@ fn late_upload_after_a_final_report_counts_only_once_accepted() {
 
         fixture.grades(true, &[]).unwrap();
         assert_eq!(
-            [fixture.gradebook()[0], fixture.totals()[0]],
+            [fixture.gradebook()[0], fixture.settled_marks()[0]],
             [Some(grade); 2]
         );
 
@@ -147,12 +147,12 @@ fn first_upload_after_the_final_report_of_another_student_waits_too() {
         ),
     ] {
         let fixture = with_upload_after_final_report(12);
-        assert_eq!(fixture.totals()[1], None);
+        assert_eq!(fixture.settled_marks()[1], None);
 
         fixture.adjust(decision);
         fixture.grades(true, &[]).unwrap();
         assert_eq!(
-            [fixture.gradebook()[1], fixture.totals()[1]],
+            [fixture.gradebook()[1], fixture.settled_marks()[1]],
             [Some(grade); 2]
         );
     }
@@ -205,7 +205,10 @@ fn unchanged_work_keeps_its_time() {
         repeat(&mut fixture.moodle.site());
 
         fixture.grades(true, &[]).unwrap();
-        assert_eq!([fixture.gradebook(), fixture.totals()], [[Some(10.0)]; 2]);
+        assert_eq!(
+            [fixture.gradebook(), fixture.settled_marks()],
+            [[Some(10.0)]; 2]
+        );
         assert_eq!(fixture.column("attention"), [""]);
         assert!(has_final_report(&fixture));
     }

@@ -90,18 +90,18 @@ fn teachers_entries_stay() {
         fixture.column("attention"),
         ["conflict teacher", "teacher absent"]
     );
-    assert_eq!(fixture.totals(), [None, Some(14.0)]);
+    assert_eq!(fixture.settled_marks(), [None, Some(14.0)]);
 
     // A teacher's grade does not become ours by agreeing with the mark.
     let adjust =
         |mark| format!("adjustment = [{{ student = 'user-11', mark = {mark}, reason = 'A' }}]");
     fixture.adjust(&adjust(14));
     fixture.grades(true, &[]).unwrap();
-    assert_eq!(fixture.totals(), [Some(14.0); 2]);
+    assert_eq!(fixture.settled_marks(), [Some(14.0); 2]);
     fixture.adjust(&adjust(16));
     fixture.grades(true, &[]).unwrap();
     assert_eq!(
-        (fixture.gradebook()[0], fixture.totals()[0]),
+        (fixture.gradebook()[0], fixture.settled_marks()[0]),
         (Some(14.0), None)
     );
 }
@@ -140,7 +140,7 @@ fn only_a_mark_that_is_set_for_the_whole_work_lifts_a_hold() {
     for (scope, expected) in [("exercise = 'ex',", None), ("", Some(9.0))] {
         let adjustment = format!("{{ student = 'user-11', {scope} mark = 9, reason = 'A' }}");
         fixture.adjust(&format!("adjustment = [{adjustment}]"));
-        assert_eq!(fixture.totals()[0], expected);
+        assert_eq!(fixture.settled_marks()[0], expected);
     }
 }
 
@@ -198,7 +198,7 @@ fn override_in_the_gradebook_is_a_fact_and_uses_no_attempt() {
             .contains("14.00 of 20, is the mark")
     );
     assert!(fixture.moodle.site().writes.is_empty());
-    assert_eq!(fixture.totals()[0], Some(14.0));
+    assert_eq!(fixture.settled_marks()[0], Some(14.0));
 }
 
 #[test]
@@ -318,7 +318,10 @@ fn removed_upload_holds_back_the_grade() {
     fixture.moodle.site().remove_upload(11);
 
     assert!(fixture.grades(true, &[]).unwrap().contains("was removed"));
-    assert_eq!((fixture.gradebook()[0], fixture.totals()[0]), (None, None));
+    assert_eq!(
+        (fixture.gradebook()[0], fixture.settled_marks()[0]),
+        (None, None)
+    );
 }
 
 #[test]

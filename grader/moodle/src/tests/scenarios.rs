@@ -1,10 +1,9 @@
-//! The ordinary course of an assignment: uploads, reports, grades and totals.
+//! The ordinary course of an assignment: uploads, reports and grades.
 
 use std::fs;
 
 use super::fixture::{DUE, Fixture, PRIVATE_INPUT, upload, write};
 use crate::testing::{Entered, Site};
-use crate::{Sending, send_totals};
 use moulinette_cohort::Class;
 use moulinette_cohort::class::history;
 use moulinette_cohort::export::Withheld;
@@ -86,7 +85,7 @@ fn closed_work_gets_no_final_report_before_its_grade() {
 
     fixture.sync();
     assert_eq!(fixture.report(11, 0), "", "a draft is not graded");
-    assert_eq!(fixture.totals(), [None]);
+    assert_eq!(fixture.settled_marks(), [None]);
 
     let mut site = fixture.moodle.site();
     site.now = DUE + DAY;
@@ -95,7 +94,7 @@ fn closed_work_gets_no_final_report_before_its_grade() {
     fixture.sync();
     assert!(fixture.report(11, 0).contains("interim report"));
     assert_eq!(
-        fixture.totals(),
+        fixture.settled_marks(),
         [Some(13.5)],
         "the time of submission counts"
     );
@@ -122,7 +121,10 @@ fn extensions_and_overrides_move_the_due_date() {
     // Taking an extension back needs no confirmation. A date that cannot be read is no mark.
     fixture.moodle.site().users.get_mut(&11).unwrap().extension = 0;
     fixture.sync();
-    assert_eq!(fixture.totals(), [Some(16.0), Some(20.0), Some(16.0)]);
+    assert_eq!(
+        fixture.settled_marks(),
+        [Some(16.0), Some(20.0), Some(16.0)]
+    );
     fixture.moodle.site().has_filter = true;
     assert!(
         fixture
@@ -131,7 +133,7 @@ fn extensions_and_overrides_move_the_due_date() {
             .contains("clear the filters")
     );
     assert_eq!(
-        (fixture.gradebook(), fixture.totals()),
+        (fixture.gradebook(), fixture.settled_marks()),
         (vec![None; 3], vec![None; 3])
     );
 }
@@ -161,7 +163,7 @@ fn upload_that_cannot_be_graded_gets_a_report_that_says_why() {
     );
     assert!(fixture.report(15, 0).contains("in no group"));
     assert_eq!(
-        fixture.totals(),
+        fixture.settled_marks(),
         [Some(0.0), Some(0.0), None, Some(0.0), None]
     );
 }
@@ -227,9 +229,9 @@ fn student_who_changes_groups_never_stops_the_class() {
     };
 
     // Nobody can tell whether the student wrote the work of the old group or of the new group.
-    for (group, total) in [(0, None), (1, Some(5.0)), (2, None)] {
+    for (group, mark) in [(0, None), (1, Some(5.0)), (2, None)] {
         join(12, group);
-        assert_eq!(fixture.totals()[1], total, "group {group}");
+        assert_eq!(fixture.settled_marks()[1], mark, "group {group}");
     }
     assert!(fixture.report(12, 0).contains("work 2."));
 
@@ -239,15 +241,15 @@ fn student_who_changes_groups_never_stops_the_class() {
     upload(&mut fixture.moodle.site(), 13, 3, 0b0111);
     fixture.sync();
     assert_eq!(
-        fixture.totals(),
-        [None, Some(15.0), Some(15.0), Some(15.0), Some(0.0)]
+        fixture.settled_marks(),
+        [None, Some(15.0), Some(15.0), Some(15.0), None]
     );
 
     fixture.adjust("");
     fixture.sync();
     upload(&mut fixture.moodle.site(), 11, 4, 0b1111);
     fixture.sync();
-    assert_eq!(fixture.totals()[0], Some(20.0));
+    assert_eq!(fixture.settled_marks()[0], Some(20.0));
 }
 
 #[test]
@@ -313,12 +315,12 @@ fn attempt_that_was_reopened_between_polls_is_fetched() {
             .contains("earlier attempt")
     );
     assert_eq!(
-        (fixture.gradebook(), fixture.totals()),
+        (fixture.gradebook(), fixture.settled_marks()),
         (vec![Some(4.0)], vec![None])
     );
     fixture.grades(true, &[Withheld::Overwrite]).unwrap();
     assert_eq!(
-        (fixture.gradebook(), fixture.totals()),
+        (fixture.gradebook(), fixture.settled_marks()),
         (vec![Some(20.0)], vec![Some(20.0)])
     );
     assert_eq!(fixture.moodle.site().grades[&(11, 0)].grade, 4.0);
@@ -429,48 +431,4 @@ fn upload_in_a_large_class_touches_only_its_student() {
     let before = outputs();
     fixture.rescore();
     assert!(outputs() == before && !fixture.path("class/kept").exists());
-}
-
-#[test]
-fn totals_are_sent_with_their_statements() {
-    let class = Fixture::new(Site::new(3));
-    upload(&mut class.moodle.site(), 11, 1, 0b0111);
-    upload(&mut class.moodle.site(), 12, 2, 0b0111);
-    class.grades(true, &[]).unwrap();
-
-    let mut site = Site::new(4);
-    site.maximum = 100.0;
-    site.enter(
-        12,
-        Entered {
-            grade: Some(80.0),
-            ..Entered::default()
-        },
-    );
-    let target = Fixture::new(site);
-
-    let mut term = class.term();
-    term.hold_back_unsent_marks().unwrap();
-    let mut totals = term.totals().unwrap();
-    term.publish(&mut totals, &class.path("term")).unwrap();
-    for (applies, expected) in [(false, None), (true, Some(75.0)), (true, Some(75.0))] {
-        let sending = Sending {
-            applies,
-            allowed: Vec::new(),
-        };
-        send_totals(
-            &class.path("term"),
-            target.connect().unwrap(),
-            &totals.rows,
-            &sending,
-            &|_| {},
-        )
-        .unwrap();
-        assert_eq!(
-            target.gradebook(),
-            [expected, Some(80.0), expected.map(|_| 0.0), None]
-        );
-    }
-    assert!(target.report(11, 0).contains("Example 11") && target.report(12, 0).is_empty());
-    assert_eq!(target.moodle.site().writes.len(), 4);
 }

@@ -65,7 +65,7 @@ fn other_grade_or_override_is_the_mark_without_penalties() {
 
         entry(&fixture);
         fixture.sync();
-        assert_eq!(fixture.totals(), [Some(14.0)]);
+        assert_eq!(fixture.settled_marks(), [Some(14.0)]);
         assert_eq!(fixture.column("attention"), ["teacher"]);
         assert!(
             fixture
@@ -82,7 +82,7 @@ fn other_grade_or_override_is_the_mark_without_penalties() {
         fixture.sync();
         let is_rescaled = fixture.gradebook() != [Some(70.01)];
         assert_eq!(fixture.column("mark"), ["14.00"]);
-        assert_eq!(fixture.totals(), [is_rescaled.then_some(14.0)]);
+        assert_eq!(fixture.settled_marks(), [is_rescaled.then_some(14.0)]);
     }
 }
 
@@ -95,7 +95,10 @@ fn earlier_grade_of_ours_that_a_teacher_puts_back_is_the_mark() {
 
     enter(&fixture, 10.0);
     fixture.grades(true, &[]).unwrap();
-    assert_eq!([fixture.gradebook(), fixture.totals()], [[Some(10.0)]; 2]);
+    assert_eq!(
+        [fixture.gradebook(), fixture.settled_marks()],
+        [[Some(10.0)]; 2]
+    );
 }
 
 #[test]
@@ -120,12 +123,12 @@ fn adjustment_that_the_teacher_could_not_know_waits() {
                 .contains("delete the adjustment")
         );
         assert_eq!(
-            [fixture.gradebook(), fixture.totals()],
+            [fixture.gradebook(), fixture.settled_marks()],
             [[Some(14.0)], [None]]
         );
 
         fixture.adjust("");
-        assert_eq!(fixture.totals(), [Some(14.0)]);
+        assert_eq!(fixture.settled_marks(), [Some(14.0)]);
     }
 }
 
@@ -148,13 +151,13 @@ fn later_upload_waits_until_a_teacher_grades_it() {
                 .contains("before the last upload")
         );
         assert_eq!(
-            [fixture.gradebook(), fixture.totals()],
+            [fixture.gradebook(), fixture.settled_marks()],
             [[Some(14.0)], [None]]
         );
 
         enter(&fixture, 17.0);
         fixture.sync();
-        assert_eq!(fixture.totals(), [Some(17.0)]);
+        assert_eq!(fixture.settled_marks(), [Some(17.0)]);
     }
 }
 
@@ -185,17 +188,11 @@ fn grade_that_the_gradebook_has_lost_is_sent_again() {
 }
 
 #[test]
-fn exclusion_and_reset_hold_back_the_total() {
-    let changes: [fn(&mut Site); 2] = [
-        |site| site.users.get_mut(&11).unwrap().is_excluded = true,
-        Site::reset,
-    ];
-    for change in changes {
-        let fixture = with_upload();
-        fixture.grades(true, &[]).unwrap();
-        change(&mut fixture.moodle.site());
-        fixture.sync();
-        assert_eq!(fixture.column("attention"), ["conflict"]);
-        assert_eq!(fixture.totals(), [None]);
-    }
+fn reset_of_the_course_is_a_conflict() {
+    let fixture = with_upload();
+    fixture.grades(true, &[]).unwrap();
+
+    fixture.moodle.site().reset();
+    fixture.sync();
+    assert_eq!(fixture.column("attention"), ["conflict"]);
 }

@@ -211,7 +211,10 @@ fn files_that_never_arrive_hold_back_only_their_students() {
         (request == "download" && downloads <= 4).then_some(Fault::NoAnswer)
     })));
     run(&fixture, 4, |_| {}).0.unwrap();
-    assert_eq!(fixture.totals(), [None, None, None, None, Some(20.0)]);
+    assert_eq!(
+        fixture.settled_marks(),
+        [None, None, None, None, Some(20.0)]
+    );
     assert!(fixture.report(15, 0).contains("work 15."));
 }
 

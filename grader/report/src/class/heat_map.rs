@@ -119,7 +119,7 @@ fn round_for_cell(mark: Points, scale: Scale) -> Points {
 }
 
 /// Returns the CSS class of a mark: one for each fifth of the scale, and one for full marks.
-pub(super) fn shade_class(mark: Points, scale: Scale) -> String {
+fn shade_class(mark: Points, scale: Scale) -> String {
     format!(
         "h{}",
         (mark.hundredths() * 5 / scale.maximum().hundredths()).min(5)

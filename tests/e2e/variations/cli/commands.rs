@@ -22,7 +22,6 @@ fn every_command_explains_itself() {
         &["kit"],
         &["kit", "build"],
         &["kit", "prune"],
-        &["term"],
         &["handout"],
         &["sample"],
         &["schema"],

@@ -98,14 +98,16 @@ fn a_forgotten_assignment_is_named() {
 }
 
 #[test]
-fn a_term_names_an_upload_for_another_assignment() {
+fn a_class_names_an_upload_for_another_assignment() {
     let example = two_exercises();
     assign(&example, "'lists'");
     example.write("in/ada", &[("lists/src/lib.rs", RIGHT)]);
     example.write("in/bob", &[("maps/src/lib.rs", RIGHT)]);
-    example.run("cohort in -o class --assignment hw").expect(0);
 
-    let output = example.run("term class -o term").expect(0).stdout;
+    let output = example
+        .run("cohort in -o class --assignment hw")
+        .expect(0)
+        .stdout;
     assert!(output.contains("empty: bob"), "{output}");
 }
 

@@ -20,7 +20,6 @@ const SETTINGS: &str = "pass_mark = 50
 time_zone = 'UTC'
 letter = [{ letter = 'A', from = 0 }]
 late = { grace_minutes = 0, percent_per_day = 10, max_days = 9, floor = 0 }
-term.free_late_days = 1
 
 [[assignment]]
 name = 'w1'
@@ -186,7 +185,7 @@ fn a_selection_of_nothing_is_an_error_with_a_suggestion() {
 }
 
 #[test]
-fn loose_files_are_laid_over_the_starter_in_a_class_and_its_term() {
+fn loose_files_are_laid_over_the_starter_in_a_class() {
     let example = two_weeks();
     example.write(
         "download",
@@ -218,10 +217,6 @@ fn loose_files_are_laid_over_the_starter_in_a_class_and_its_term() {
     example.run(cohort).expect(0);
     example.run("rescore class --apply").expect(0);
     assert_eq!(read("class/grades.csv"), grades);
-
-    example.run("term class --output term").expect(0);
-    let totals = read("term/grades.csv");
-    assert!(totals.contains("100.00"), "{totals}");
 
     // Without an assignment, nothing says which `task.rs` this is.
     example.write("loose", &[("task.rs", DOUBLE)]);

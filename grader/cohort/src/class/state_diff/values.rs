@@ -63,7 +63,7 @@ pub(super) fn of_roster_line(student: &Student, upload: &str) -> Values {
 }
 
 /// Returns the settings in the `text` of a rubric, under dotted keys such as `late.floor`. Settings
-/// that concern only other exercises, other assignments or the term are left out.
+/// that concern only other exercises or other assignments are left out.
 pub(super) fn of_rubric(text: &str, class: &ClassState) -> Values {
     let mut table: Table = text.parse().unwrap_or_default();
     if let Some(Value::Array(assignments)) = table.get_mut("assignment") {
@@ -72,7 +72,7 @@ pub(super) fn of_rubric(text: &str, class: &ClassState) -> Values {
 
     let mut values = Values::new();
     flatten("", &table, &mut values);
-    values.retain(|key, _| !is_for_other_exercise(key, class) && !is_for_term(key));
+    values.retain(|key, _| !is_for_other_exercise(key, class));
     values
 }
 
@@ -99,15 +99,6 @@ fn is_for_other_exercise(key: &str, class: &ClassState) -> bool {
         .strip_prefix("weights.")
         .or(key.strip_prefix("late.exercises."));
     exercise.is_some_and(|id| !is_graded(id, class))
-}
-
-/// Returns whether the setting `key` affects only the total of a term, and not the marks of a
-/// class.
-fn is_for_term(key: &str) -> bool {
-    let endings = [".weight", ".category", ".max_free_late_days"];
-    let has_ending = endings.iter().any(|ending| key.ends_with(ending));
-    let is_in_term_table = key.starts_with("term.");
-    is_in_term_table || (key.starts_with("assignment.") && has_ending)
 }
 
 fn is_graded(exercise: &str, class: &ClassState) -> bool {

@@ -117,8 +117,8 @@ impl<'a> Standing<'a> {
             waiting.has_points = true;
         }
 
-        // An attempt that is later than the current attempt may still count in a term, or after a
-        // choice, so its comments are kept silently.
+        // An attempt that is later than the current attempt may still count after a choice, so its
+        // comments are kept silently.
         let is_later_attempt = group.attempt > attempt;
         if !is_later_attempt {
             for (entry, _) in self.waiting_comments(group) {

@@ -1,16 +1,15 @@
-//! Runs `cohort`, `rescore` and `term` as `cli` does, without grading and without writing outputs.
+//! Runs `cohort` and `rescore` as `cli` does, without grading and without writing outputs.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 
 use super::lms::{DUE, Delivery, Work};
+use crate::Update;
 use crate::model_test::fixture::{self, Fixture};
-use crate::{Class, ClassState, CohortError, Concern, Download, RosterFiles, Settings, StudentId};
-use crate::{Term, Update};
+use crate::{Class, ClassState, CohortError, Download, RosterFiles, Settings};
 use moulinette_course::Course;
 use moulinette_course::catalog::Catalog;
 use moulinette_model::ids::ExerciseId;
-use moulinette_model::points::Points;
 use moulinette_score::testing::exercise_id;
 use moulinette_submission::load::{LoadOutcome, Sources, Submission};
 
@@ -71,7 +70,6 @@ impl Plan {
         let scale = self.scale;
         let course = format!(
             "scale = {scale}\ntime_zone = 'UTC'\npass_mark = 50\nattempts = '{rule}'\nletter = [{{ letter = 'A', from = 0 }}]\n\
-             term.free_late_days = 1\n\
              late = {{ grace_minutes = 0, percent_per_day = 10, max_days = 99, floor = 50 }}\n\
              assignment = [{{ name = '{ASSIGNMENT}', exercises = ['alpha'{beta}], due = {DUE} }}]\n"
         );
@@ -180,34 +178,6 @@ impl Directory {
             download.uploads.push(upload);
         }
         Ok(Some(download))
-    }
-
-    /// Returns each student's total in a term of this class, and whether they are listed in it.
-    pub fn term(&self, plan: Plan) -> BTreeMap<StudentId, (Option<Points>, bool)> {
-        let course = plan.course();
-        let dirs = [self.fixture.path("class")];
-        let term = Term::open(&dirs, &course, &course, &|_, exercises| {
-            Ok(plan.catalog(exercises).as_ref().clone())
-        });
-        let term = term.unwrap();
-        let totals = term.totals().unwrap();
-
-        let mut notes = totals.attention.iter();
-        let stops = notes.any(|(item, of)| of.is_empty() && item.concern == Concern::Pending);
-        assert!(!stops, "{:?}", totals.attention.keys());
-
-        let mut by_student = BTreeMap::new();
-        for row in &totals.rows {
-            // A term names the students of a worksheet by their addresses.
-            let student = row.student;
-            let id = student.id.as_str().trim_start_matches('s');
-            let number = id.trim_end_matches("@example.org");
-            by_student.insert(
-                StudentId::new(number),
-                (row.mark, !row.attention.is_empty()),
-            );
-        }
-        by_student
     }
 }
 

@@ -4,7 +4,7 @@ use super::lms::{Delivery, Lms, Source, Work};
 use super::runs::{Directory, Plan};
 use crate::model_test::Dice;
 use crate::scoring::entry::Scorer;
-use crate::{Class, CohortError, Concern, StudentId, Update};
+use crate::{Class, CohortError, Concern, Update};
 
 const PLAN: Plan = Plan {
     has_beta: false,
@@ -423,39 +423,6 @@ fn dropping_the_row_for_one_attempt_needs_confirmation() {
         error.contains("team red alpha/design: 5 -> none (attempt 1)"),
         "{error}"
     );
-}
-
-#[test]
-fn attempt_that_is_best_only_with_free_days_is_marked_in_a_row_of_its_own() {
-    let plan = Plan {
-        is_best: true,
-        ..PLAN
-    };
-    let total = |scene: &Scene| {
-        let (total, _) = scene.class.term(plan)[&StudentId::new("11")];
-        total.map(|total| total.number())
-    };
-
-    // The second attempt of `red` has the same code, and is a day late.
-    let mut scene = Scene::new(Source::Roster, &[0, 1, 1]);
-    scene.rewrite_answer(0);
-    let apply = |scene: &mut Scene, rows: &str| {
-        scene.class.run(plan, &Delivery::default(), false).unwrap();
-        scene.fill(rows);
-        scene.class.run(plan, &Delivery::default(), false).unwrap();
-        assert_eq!(scene.summary()[0], "graded");
-    };
-    apply(&mut scene, ",red,,10,First.");
-    assert_eq!(total(&scene), None);
-    let outcome = &scene.class.state.marks[&StudentId::new("11")];
-    let class_mark = outcome.marks.overall.unwrap().number();
-
-    apply(&mut scene, ",red,,10,First.\n,red,2,15,Second.");
-    assert_eq!(total(&scene), Some(class_mark + 5.0));
-
-    // Free days never lower a mark.
-    apply(&mut scene, ",red,,10,First.\n,red,2,3,Second.");
-    assert_eq!(total(&scene), Some(class_mark));
 }
 
 #[test]

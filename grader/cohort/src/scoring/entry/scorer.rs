@@ -62,22 +62,12 @@ impl<'a> Scorer<'a> {
     /// Returns the student's row of grades and scorecard, for the attempt that counts. Fails if
     /// stored results cannot be read.
     pub(crate) fn mark<'s>(&self, student: &'s Student) -> Result<Entry<'s>, CohortError> {
-        self.mark_with_free_days(student, 0)
-    }
-
-    /// Scores the student's attempt that counts, with `free_days` free late days: that many days of
-    /// lateness cost no points.
-    pub(crate) fn mark_with_free_days<'s>(
-        &self,
-        student: &'s Student,
-        free_days: u32,
-    ) -> Result<Entry<'s>, CohortError> {
         if let Some(excuse) = self.decisions.excused.get(student.id.as_str()) {
             let reason = format!("excused: {excuse}");
             return Ok(Entry::unmarked(student, Status::Excused, reason));
         }
 
-        let rules = self.rules_of(student, free_days);
+        let rules = self.rules_of(student);
         let automatic = self.mark_automatically(student, &rules)?;
 
         let mut entry = self.add_hand_marks(automatic, &rules)?;
@@ -94,14 +84,13 @@ impl<'a> Scorer<'a> {
         Ok(entry)
     }
 
-    /// Scores attempt `number` as if it counted, with `free_days` days late that cost nothing.
+    /// Scores attempt `number` as if it counted.
     pub(crate) fn mark_given_attempt<'s>(
         &self,
         student: &'s Student,
         number: usize,
-        free_days: u32,
     ) -> Result<Entry<'s>, CohortError> {
-        let rules = self.rules_of(student, free_days);
+        let rules = self.rules_of(student);
         let automatic = self.mark_attempt(student, number, &rules)?;
         self.add_hand_marks(automatic, &rules)
     }
@@ -225,15 +214,14 @@ impl<'a> Scorer<'a> {
         ))
     }
 
-    /// Returns the course's rules with the student's own due dates and `free_days` free late days.
-    pub(crate) fn rules_of(&self, student: &Student, free_days: u32) -> CourseRules {
+    /// Returns the course's rules with the student's own due dates.
+    pub(crate) fn rules_of(&self, student: &Student) -> CourseRules {
         let mut rules = self.catalog.rules.clone();
         for id in self.catalog.packages.keys() {
             if let Some(due) = student.due_date(&self.catalog.rules, id) {
                 rules.late.exercises.insert(id.clone(), due);
             }
         }
-        rules.late.free_days = free_days;
         rules.requires_completions = self.class.state.requires_completions;
         rules
     }

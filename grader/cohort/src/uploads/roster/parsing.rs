@@ -40,40 +40,9 @@ pub(crate) fn parse_lines(
     sheet: &Sheet,
     zone: &TimeZone,
 ) -> Result<Vec<(usize, Line)>, RosterError> {
-    let platform = Columns::of(sheet)?.platform;
-    let mut lines = Vec::new();
-    let mut used_ids = BTreeSet::new();
-
-    for (index, line) in parse_each_line(sheet, zone)? {
-        let line = line?;
-        let is_new_id = used_ids.insert(line.student.id.as_str().to_lowercase());
-        if is_new_id {
-            lines.push((index, line));
-            continue;
-        }
-
-        // Classroom 50's scores.csv repeats a student for each submission.
-        let is_expected_repeat =
-            platform == Platform::Classroom50 && lines.iter().any(|(_, earlier)| *earlier == line);
-        if !is_expected_repeat {
-            return Err(RosterError::Line {
-                number: sheet.line_numbers[index],
-                problem: LineError::RepeatedId(line.student.id),
-            });
-        }
-    }
-    Ok(lines)
-}
-
-/// The index of a line in a roster's CSV table, with the student on that line or the line's
-/// mistake.
-type Parsed = (usize, Result<Line, RosterError>);
-
-/// Like [`parse_lines`], but an invalid line gives an error for that line only, and several lines
-/// may have the same ID.
-pub(crate) fn parse_each_line(sheet: &Sheet, zone: &TimeZone) -> Result<Vec<Parsed>, RosterError> {
     let columns = Columns::of(sheet)?;
     let mut lines = Vec::new();
+    let mut used_ids = BTreeSet::new();
 
     for (index, values) in sheet.lines.iter().enumerate() {
         let cells = Cells {
@@ -88,8 +57,22 @@ pub(crate) fn parse_each_line(sheet: &Sheet, zone: &TimeZone) -> Result<Vec<Pars
         let line = cells.parse().map_err(|problem| RosterError::Line {
             number: sheet.line_numbers[index],
             problem,
-        });
-        lines.push((index, line));
+        })?;
+        let is_new_id = used_ids.insert(line.student.id.as_str().to_lowercase());
+        if is_new_id {
+            lines.push((index, line));
+            continue;
+        }
+
+        // Classroom 50's scores.csv repeats a student for each submission.
+        let is_expected_repeat = columns.platform == Platform::Classroom50
+            && lines.iter().any(|(_, earlier)| *earlier == line);
+        if !is_expected_repeat {
+            return Err(RosterError::Line {
+                number: sheet.line_numbers[index],
+                problem: LineError::RepeatedId(line.student.id),
+            });
+        }
     }
     Ok(lines)
 }

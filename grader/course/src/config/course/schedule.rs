@@ -177,8 +177,6 @@ impl Resolver<'_, '_> {
             percent_per_day: table.percent_per_day,
             max_days: table.max_days.unwrap_or(u32::MAX),
             floor: table.floor,
-            // The file has no such key. The command `term` grants free days, one student at a time.
-            free_days: 0,
             due: self.resolve_due("late.due", table.due),
         }
     }
@@ -223,9 +221,6 @@ impl Resolver<'_, '_> {
             due,
             moodle: table.moodle,
             sections,
-            weight: table.weight,
-            category: table.category,
-            max_free_late_days: table.max_free_late_days,
         }
     }
 

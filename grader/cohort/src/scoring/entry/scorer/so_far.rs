@@ -28,7 +28,7 @@ impl Scorer<'_> {
     ) -> Result<Result<Bounds, Status>, CohortError> {
         let is_excused = self.decisions.excused.contains_key(student.id.as_str());
         let Entry { row, card } = match number {
-            Some(number) if !is_excused => self.mark_given_attempt(student, number, 0)?,
+            Some(number) if !is_excused => self.mark_given_attempt(student, number)?,
             _ => self.mark(student)?,
         };
         let Some(card) = card else {
@@ -48,7 +48,7 @@ impl Scorer<'_> {
         let given = standing.hand_marks();
         let completed = self.fill_in_maxima(given.clone(), &card);
 
-        let rules = self.rules_of(student, 0);
+        let rules = self.rules_of(student);
         let (applied, _) = adjustments::select(self.class, &self.decisions, student, row.attempt)?;
         Ok(Ok(Bounds {
             lower: self.score_attempt_again(&row, &rules, given, &applied)?,
