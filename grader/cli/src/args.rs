@@ -33,8 +33,6 @@ pub(crate) enum Command {
     Cohort(cohort::CohortArgs),
     /// Fetch uploads from Moodle, grade them, and send back reports and grades
     Sync(sync::SyncArgs),
-    /// Combine the parts of a class graded with `cohort --partition`
-    Merge(cohort::MergeArgs),
     /// Grade one task of a Slurm job array (used by `cohort`)
     #[command(hide = true)]
     CohortTask(cohort::TaskArgs),
@@ -123,7 +121,6 @@ impl Command {
             Self::Cohort(_)
                 | Self::CohortTask(_)
                 | Self::Sync(_)
-                | Self::Merge(_)
                 | Self::Mark(_)
                 | Self::Rescore(_)
                 | Self::History(_)

@@ -1,4 +1,4 @@
-//! The commands `cohort` and `merge`, which grade a whole class into a class directory.
+//! The command `cohort`, which grades a whole class into a class directory.
 
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -9,8 +9,8 @@ use super::export::ExportArgs;
 use super::update::{self, UpdateArgs};
 use super::{CliError, Common, Exit, class_course, output, selection, session};
 use moulinette_cohort::{
-    Class, CohortError, Completion, Concern, Input, Partition, Platform, Roster, RosterFiles,
-    Settings, Update, Upload,
+    Class, CohortError, Completion, Concern, Input, Platform, Roster, RosterFiles, Settings,
+    Update, Upload,
 };
 use moulinette_course::Course;
 use moulinette_course::catalog::{Catalog, read_rules};
@@ -54,9 +54,6 @@ pub struct CohortArgs {
     /// Seed for generated test cases [default: drawn once and recorded in DIR]
     #[arg(long, value_name = "N")]
     seed: Option<u64>,
-    /// Grade only part I of N; `moulinette merge` then writes the grades
-    #[arg(long, value_name = "I/N", conflicts_with_all = ["engine", "CrateArgs", "ExportArgs", "regrade", "remove", "reinstate"])]
-    partition: Option<Partition>,
     /// Grade this student's uploads again, ignoring stored and cached results; can be repeated
     #[arg(long, value_name = "ID")]
     regrade: Vec<String>,
@@ -70,21 +67,6 @@ pub struct CohortArgs {
     engine: engine::EngineArgs,
 }
 
-/// The arguments of `moulinette merge`.
-#[derive(Debug, Args)]
-pub struct MergeArgs {
-    /// The directories written by `cohort --partition`
-    #[arg(required = true)]
-    parts: Vec<PathBuf>,
-    /// The class directory to create or update; it may be one of the parts
-    #[arg(long, short, value_name = "DIR")]
-    output: PathBuf,
-    #[command(flatten)]
-    class_options: UpdateArgs,
-    #[command(flatten)]
-    exports: ExportArgs,
-}
-
 /// Runs the command `cohort`: adds the uploads to the class, grades the uploads that have no final
 /// results, and writes the grades.
 pub(super) fn run(args: &CohortArgs, common: &Common) -> Result<Exit, CliError> {
@@ -92,7 +74,6 @@ pub(super) fn run(args: &CohortArgs, common: &Common) -> Result<Exit, CliError> 
     let common = &class_course::for_grading(&args.output, common)?;
 
     // Validate the options before any work.
-    args.engine.validate()?;
     let exports = args.exports.open(&args.output)?;
     if args.input.is_none() && Class::open_if_present(&args.output)?.is_none() {
         return Err(CliError::Usage(format!(
@@ -106,20 +87,12 @@ pub(super) fn run(args: &CohortArgs, common: &Common) -> Result<Exit, CliError> 
     args.crates.decide(&mut update.class, common)?;
 
     // A class may have rubrics of its own, which replace those of the course.
-    let classes_to_merge = [];
-    let course = update.apply_rubrics(session::course(common)?, &classes_to_merge)?;
+    let course = update.apply_rubrics(session::course(common)?)?;
     let catalog = Arc::new(select(args, update.existing_class(), &course, common)?);
     let mut grader = set_up_class(args, &mut update, &course, &catalog, common)?;
 
-    if let Some(part) = args.partition {
-        // With `--partition`, this run grades only a part of the class. The runs of other parts may
-        // share the directory, so from here on it writes only its own results.
-        let class = update.into_class();
-        return grade_part(args, &class, part, &mut grader, &catalog, common);
-    }
-
-    // Grade the uploads of the whole class that have no final results yet.
-    let uploads = unfinished(&update.class, None, common);
+    // Grade the uploads that have no final results yet.
+    let uploads = unfinished(&update.class, common);
     let grading_result = args
         .engine
         .grade(&update.class, &uploads, &mut grader, &catalog, common);
@@ -251,77 +224,11 @@ fn read_new_roster(
     }
 }
 
-/// Grades the unfinished uploads in `part`, the share of the class that `--partition` selects.
-/// Writes no grades, which the command `merge` does later.
-fn grade_part(
-    args: &CohortArgs,
-    class: &Class,
-    part: Partition,
-    grader: &mut Grader,
-    catalog: &Arc<Catalog>,
-    common: &Common,
-) -> Result<Exit, CliError> {
-    let uploads = unfinished(class, Some(part), common);
-    let grading_result = args.engine.grade(class, &uploads, grader, catalog, common);
-    stop_if_interrupted(common)?;
-    grading_result?;
-    engine::require_marks(class, &uploads)?;
-
-    output::print(&format!(
-        "part {part} is graded; once all parts are in this directory, or added to the command, `{}` writes the grades",
-        advise!(
-            "merge {} --output {}",
-            class.dir.display(),
-            class.dir.display()
-        )
-    ))?;
-    Ok(Exit::Done)
-}
-
-/// Runs the command `merge`: copies the results of the parts into one class, and writes its grades.
-/// Each part is a class directory in which `cohort --partition` has graded some of the uploads.
-pub(super) fn merge(args: &MergeArgs, common: &Common) -> Result<Exit, CliError> {
-    let mut parts = Vec::new();
-    for dir in &args.parts {
-        parts.push(Class::open(dir)?);
-    }
-
-    // Without `--course`, use the course of the output class. A new class takes the first part's.
-    let common = &class_course::recall(&[&args.output], common)?;
-    let common = &class_course::recall(&args.parts[..1], common)?;
-    let exports = args.exports.open(&args.output)?;
-
-    let mut update = args.class_options.begin(&args.output, common)?;
-
-    // If no part names an assignment, the class keeps the assignment that it has.
-    let named_by_parts = parts.iter().find_map(|part| part.state.assignment.clone());
-    let assignment = named_by_parts.or_else(|| update.class.state.assignment.clone());
-
-    update.merge(&parts)?;
-    let (course, catalog) = update::catalog(&update, &parts, assignment, common)?;
-    args.class_options
-        .prepare(&mut update, &course, &catalog, common)?;
-    let students_without_mark = update::finish(&mut update, &catalog, "merge", &exports, common)?;
-
-    // Fail, with this advice, if any student is left without a mark.
-    let remedy = "grade the missing parts and merge again";
-    update::require_no_gaps(students_without_mark, remedy)
-}
-
 /// Returns the uploads that have no final results, and warns of uploads whose stored results are
-/// damaged. If `part` is given, only the uploads in that share of the class (`--partition`) are
-/// considered.
-pub(super) fn unfinished<'a>(
-    class: &'a Class,
-    part: Option<Partition>,
-    common: &Common,
-) -> Vec<&'a Upload> {
+/// damaged.
+pub(super) fn unfinished<'a>(class: &'a Class, common: &Common) -> Vec<&'a Upload> {
     let mut unfinished = Vec::new();
     for upload in class.uploads() {
-        if part.is_some_and(|part| !part.contains(upload)) {
-            continue;
-        }
-
         let completion = class.completion(upload);
         if completion == Completion::Damaged {
             let name = &upload.name;
@@ -417,11 +324,6 @@ fn choose_seed(
         let remedy = "if students can still hand in work, grade it in a new class directory";
         crate::seed::warn_if_short(seed, remedy, common);
         return Ok(seed);
-    }
-    if args.partition.is_some() {
-        return Err(CliError::usage(
-            "all parts need the same seed; give each the same private number with `--seed`",
-        ));
     }
     crate::seed::given_or_random(None, common)
 }

@@ -127,7 +127,6 @@ fn run(command: Command, common: &Common) -> Result<Exit, CliError> {
         Command::Watch(args) => watch::run(&args, common),
         Command::Cohort(args) => cohort::run(&args, common),
         Command::Sync(args) => sync::run(&args, common),
-        Command::Merge(args) => cohort::merge(&args, common),
         Command::CohortTask(args) => cohort::run_task(&args, common),
         Command::Explain(args) => explain::run(&args, common),
         Command::Replay(args) => replay::run(&args, common),

@@ -31,7 +31,6 @@ pub const ROLES: [(&str, &[&str]); 3] = [
             "handout",
             "cohort",
             "sync",
-            "merge",
             "mark",
             "rescore",
             "history",

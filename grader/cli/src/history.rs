@@ -106,8 +106,7 @@ fn restore(args: &HistoryArgs, number: u32, common: &Common) -> Result<Exit, Cli
     update.confirmed = args.confirm;
 
     // Score the restored class with the rubrics of that state.
-    let assignment = update.class.state.assignment.clone();
-    let (course, catalog) = update::catalog(&update, &[], assignment, common)?;
+    let (course, catalog) = update::catalog(&update, common)?;
     update.prepare(&course, &catalog)?;
     update::remember_course(&mut update, &course, &catalog, common)?;
 

@@ -138,9 +138,7 @@ fn rescore_class(dir: &Path, args: &RescoreArgs, common: &Common) -> Result<Exit
         options.begin_preview(class)
     };
 
-    let assignment = pending.class.state.assignment.clone();
-    let classes_to_merge: &[Class] = &[];
-    let (course, catalog) = update::catalog(&pending, classes_to_merge, assignment, common)?;
+    let (course, catalog) = update::catalog(&pending, common)?;
     if let Some(change) = &change {
         change.bring_into(&mut pending, &course, args.grading, common)?;
     }

@@ -113,21 +113,16 @@ pub(super) fn warn_of_wait(dir: &Path, common: &Common) {
 /// Returns the course with the class's rubrics in place, and the catalog of the class's exercises.
 /// `update` holds the class that is being changed.
 ///
-/// `parts` are the classes that `merge` combines, and is empty for other commands. `assignment` is
-/// the class's assignment. Fails if `--assignment` names another one.
-pub(super) fn catalog(
-    update: &Update,
-    parts: &[Class],
-    assignment: Option<String>,
-    common: &Common,
-) -> Result<(Course, Catalog), CliError> {
+/// Fails if `--assignment` names another assignment than the class has.
+pub(super) fn catalog(update: &Update, common: &Common) -> Result<(Course, Catalog), CliError> {
+    let graded = &update.class.state;
+    let assignment = graded.assignment.clone();
     if common.assignment.is_some() && common.assignment != assignment {
         return Err(CliError::Usage(
             "the class was not graded for this assignment; leave out `--assignment`".to_owned(),
         ));
     }
-    let course = update.apply_rubrics(session::course(common)?, parts)?;
-    let graded = &parts.first().unwrap_or(&update.class).state;
+    let course = update.apply_rubrics(session::course(common)?)?;
     let exercises = graded.assigned_exercises(&read_rules(&course)?);
     let common = Common {
         assignment,

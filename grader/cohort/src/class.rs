@@ -228,13 +228,8 @@ impl Class {
     /// copy.
     pub(crate) fn store_submission(&self, submission: &Submission) -> io::Result<String> {
         let key = storage::digest(&serde_json::to_vec(submission)?);
-        self.store_submission_as(&key, submission)?;
+        self.store_copy(&key, submission)?;
         Ok(key)
-    }
-
-    /// Stores a copy of an upload's sources under the `key` that another class directory gave them.
-    pub(super) fn store_submission_as(&self, key: &str, submission: &Submission) -> io::Result<()> {
-        self.store_copy(key, submission)
     }
 
     /// Stores the files of an upload that are not graded, and returns their key. The key is empty

@@ -56,7 +56,7 @@ pub use class::state::{ClassState, Outcome, Revision, Settings};
 pub use class::status::Status;
 pub use class::{Class, Record, state_numbers};
 pub use disk::sheet::escape_cell;
-pub use grading::local::{Completion, InvalidPartition, Partition};
+pub use grading::local::Completion;
 pub use grading::slurm::Slurm;
 pub use outputs::Published;
 pub use outputs::page::SIMILARITY_FOLDER;

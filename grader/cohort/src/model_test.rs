@@ -75,9 +75,6 @@ struct Sequence {
 #[derive(Clone, Copy, PartialEq)]
 enum Kind {
     Download,
-    Merge,
-    /// A merge whose parts may have different rubrics.
-    UnevenMerge,
     EditRubrics,
     EditAdjustments,
     Regrade,
@@ -155,9 +152,7 @@ impl Sequence {
 
     fn kind(&mut self) -> Kind {
         match self.dice.below(14) {
-            0..=3 => Kind::Download,
-            4 => Kind::UnevenMerge,
-            5 => Kind::Merge,
+            0..=5 => Kind::Download,
             6 | 7 => Kind::EditRubrics,
             8 | 9 => Kind::EditAdjustments,
             10 => Kind::Regrade,
@@ -189,10 +184,6 @@ impl Sequence {
 
         let mut command = match kind {
             Kind::Download => self.download(),
-            Kind::Merge | Kind::UnevenMerge => Command {
-                name: "merge",
-                ..self.download()
-            },
             Kind::Regrade => Command {
                 regrade: Some((student, 1 + self.dice.below(15) as u8)),
                 ..Command::named("cohort")
@@ -212,9 +203,6 @@ impl Sequence {
         // Other kinds of commands sometimes come with edits too.
         if kind == Kind::EditRubrics || self.dice.below(5) == 0 {
             command.policy = Some(self.policy());
-        }
-        if kind == Kind::UnevenMerge && self.dice.below(3) == 0 {
-            command.second_policy = Some(self.policy());
         }
         if !is_grading && (kind == Kind::EditAdjustments || self.dice.below(6) == 0) {
             self.edit_adjustments(student);
@@ -400,7 +388,7 @@ fn random_sequences_lose_and_misplace_no_grade() {
     }
     eprintln!("{tally:?}");
     assert!(
-        tally["sequences"] < 60 || tally.len() == 9,
+        tally["sequences"] < 60 || tally.len() == 8,
         "a kind of step never ran"
     );
 }

@@ -1,4 +1,4 @@
-//! The one way in which a class changes, shared by `cohort`, `merge`, `rescore` and `history`.
+//! The one way in which a class changes, shared by `cohort`, `rescore` and `history`.
 //!
 //! A command begins an [`Update`], gives it what is new, and calls [`Update::prepare`], which stops
 //! if that would undo an applied change. [`Update::finish`] then announces the marks that move,
@@ -17,7 +17,6 @@ mod announce;
 mod error;
 mod finish;
 mod hand_marks;
-mod merge;
 mod prepare;
 mod restore;
 mod suggestions;
@@ -99,16 +98,11 @@ impl Update {
         self.notes.push(Attention::new(concern, text));
     }
 
-    /// Returns `course` with the rubrics that apply to the class. `parts` are the class directories
-    /// that the command `merge` combines, and empty for other commands.
+    /// Returns `course` with the rubrics that apply to the class.
     ///
     /// Each file comes from the first of these sources that has the file: `--rubrics`, an edit in
-    /// `applied-rubrics/`, the merged directories, the class's own files, and the course.
-    pub fn apply_rubrics(
-        &self,
-        mut course: Course,
-        parts: &[Class],
-    ) -> Result<Course, CohortError> {
+    /// `applied-rubrics/`, the class's own files, and the course.
+    pub fn apply_rubrics(&self, mut course: Course) -> Result<Course, CohortError> {
         let dir = &self.class.dir;
         let rubrics = &self.class.state.rubrics;
         if self.is_restoring() {
@@ -120,7 +114,6 @@ impl Update {
         for (name, text) in self.class.edited_rubrics()? {
             course.offer_rubric(name, &text, dir.join(APPLIED_RUBRICS).join(name));
         }
-        self.apply_rubrics_of_parts(&mut course, parts)?;
         rubrics.override_course_rubrics(&mut course, dir);
         Ok(course)
     }

@@ -18,11 +18,10 @@ const ON_A_CLASS: [&str; 6] = ["mark", "cohort", "sync", "rescore", "history", "
 /// The commands that read no course, or take the course as a positional argument.
 const WITHOUT_COURSE: [&str; 5] = ["explain", "report", "doctor", "kit clean", "new course"];
 /// The commands that take `--rubrics`.
-const WITH_RUBRICS: [&str; 8] = [
+const WITH_RUBRICS: [&str; 7] = [
     "grade",
     "watch",
     "cohort",
-    "merge",
     "rescore",
     "list",
     "show",

@@ -22,6 +22,10 @@ const REMOVED: &[(&[&str], &str)] = &[
         "grade the class with one `cohort`, and add `--tasks` to use a Slurm cluster",
     ),
     (
+        &["--engine"],
+        "give `--tasks N` to grade on Slurm, or leave out both options to grade on this machine",
+    ),
+    (
         &["moulinette diff"],
         "give `grade` an earlier scorecard as `--baseline`, or see a class's changes with \
          `rescore` and `history`",

@@ -41,19 +41,6 @@ fn cohort_writes_marks_and_reports() {
 }
 
 #[test]
-fn merge_combines_the_parts_of_a_class() {
-    let site = course_with_uploads();
-    for part in [1, 2] {
-        let options = format!("--partition {part}/2 --output part-{part}");
-        site.run(&format!("cohort in --course course --seed 1 {options}"))
-            .expect(0);
-    }
-
-    site.run("merge part-1 part-2 --output class").expect(0);
-    assert_marks(&site, "class");
-}
-
-#[test]
 fn rescore_changes_a_mark_that_history_restores() {
     let site = graded_class();
 

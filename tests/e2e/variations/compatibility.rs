@@ -168,6 +168,7 @@ fn recorded_checks_lints_and_comments_reach_the_report() {
 }
 
 #[test]
+#[ignore = "grades each recorded class again"]
 fn a_recorded_upload_stays_one_attempt_when_it_is_read_again() {
     for (version, site) in versions() {
         let class = Class::open(&site.path().join("class")).unwrap();
@@ -181,9 +182,7 @@ fn a_recorded_upload_stays_one_attempt_when_it_is_read_again() {
             }
         }
 
-        // The last of these parts has none of the uploads, so nothing is compiled.
-        let arguments = "cohort uploads --course course --output class --partition 1000/1000";
-        run(&site, arguments);
+        run(&site, "cohort uploads --course course --output class");
 
         let again = Class::open(&class.dir).unwrap().state.uploads;
         assert_eq!(again.len(), class.state.uploads.len(), "{version}");
@@ -240,8 +239,6 @@ fn a_class_of_version_1_is_refused_unchanged() {
     for arguments in [
         "cohort --output class",
         "cohort uploads --output class",
-        "merge class --output class",
-        "merge class --output merged",
         "rescore class",
         "rescore class --apply",
         "history class",

@@ -18,8 +18,6 @@ use moulinette_host::cache;
 use moulinette_model::advise;
 use moulinette_report::count;
 
-/// The default of `--tasks`.
-const DEFAULT_TASKS: u16 = 32;
 /// The default of `--jobs` in a Slurm task.
 const DEFAULT_CPUS_PER_TASK: u16 = 2;
 
@@ -27,14 +25,17 @@ const DEFAULT_CPUS_PER_TASK: u16 = 2;
 pub(super) struct EngineArgs {
     #[command(flatten)]
     host: HostArgs,
-    /// Where to grade
-    #[arg(long, default_value = "local")]
-    engine: Engine,
-    /// Maximum number of tasks in the Slurm job array [default: 32]
+    /// Grade on Slurm, as a job array of at most N tasks; nodes must share this program, the
+    /// toolchain, the cache and DIR [default: grade on this machine]
     #[arg(long, value_name = "N", value_parser = value_parser!(u16).range(1..=1000))]
     tasks: Option<u16>,
     /// Pass an option to sbatch, as in `--sbatch=--time=30`; can be repeated
-    #[arg(long, value_name = "OPTION", allow_hyphen_values = true)]
+    #[arg(
+        long,
+        value_name = "OPTION",
+        allow_hyphen_values = true,
+        requires = "tasks"
+    )]
     sbatch: Vec<String>,
 }
 
@@ -46,14 +47,6 @@ pub(crate) struct HostArgs {
     /// How to isolate submissions
     #[arg(long, value_name = "MODE", default_value = "auto")]
     pub(crate) sandbox: SandboxArg,
-}
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
-enum Engine {
-    /// On this machine.
-    Local,
-    /// As a job array. Nodes must share this program, the toolchain, the cache and DIR.
-    Slurm,
 }
 
 /// The arguments of the hidden `moulinette cohort-task`.
@@ -69,16 +62,6 @@ pub struct TaskArgs {
 }
 
 impl EngineArgs {
-    /// Fails if options for Slurm are given without `--engine slurm`.
-    pub(crate) fn validate(&self) -> Result<(), CliError> {
-        if self.engine == Engine::Local && (self.tasks.is_some() || !self.sbatch.is_empty()) {
-            return Err(CliError::Usage(
-                "`--tasks` and `--sbatch` need `--engine slurm`".to_owned(),
-            ));
-        }
-        Ok(())
-    }
-
     /// Creates the grader of this process. With Slurm, each task creates a grader of its own.
     pub(super) fn grader(
         &self,
@@ -87,9 +70,10 @@ impl EngineArgs {
         common: &Common,
     ) -> Result<Grader, CliError> {
         // A login node runs no submissions, so it need not meet `strict`.
-        let sandbox = match (self.engine, self.host.sandbox) {
-            (Engine::Slurm, SandboxArg::Strict) => SandboxArg::Auto,
-            (_, requested) => requested,
+        let uses_slurm = self.tasks.is_some();
+        let sandbox = match self.host.sandbox {
+            SandboxArg::Strict if uses_slurm => SandboxArg::Auto,
+            requested => requested,
         };
         let host = HostArgs {
             sandbox,
@@ -98,7 +82,7 @@ impl EngineArgs {
         host.grader(course, seed, common)
     }
 
-    /// Grades `uploads` on this machine or with Slurm, as `--engine` says. First builds the kit
+    /// Grades `uploads` on this machine, or with Slurm if `--tasks` is given. First builds the kit
     /// (the precompiled libraries and programs) of each exercise that the uploads contain.
     pub(super) fn grade(
         &self,
@@ -119,9 +103,9 @@ impl EngineArgs {
         needed.packages.retain(|id, _| gradings(id) > 0);
         kit::build(grader.env.course.clone(), &needed, gradings, common)?;
 
-        if self.engine == Engine::Local {
+        let Some(tasks) = self.tasks else {
             return grade_here(class, uploads, grader, catalog, common);
-        }
+        };
 
         let crates = class.build_crates(uploads, grader, &needed);
         session::run_interruptible(grader, crates)??;
@@ -131,7 +115,7 @@ impl EngineArgs {
             command: self
                 .task_command(class, common)
                 .map_err(CohortError::Host)?,
-            tasks: self.tasks.unwrap_or(DEFAULT_TASKS).into(),
+            tasks: tasks.into(),
             cpus: self.host.jobs.unwrap_or(DEFAULT_CPUS_PER_TASK),
             options: &self.sbatch,
             progress: &|done| progress.set(done),
@@ -197,7 +181,6 @@ impl HostArgs {
         ))?;
         let engine = EngineArgs {
             host: self,
-            engine: Engine::Local,
             tasks: None,
             sbatch: Vec::new(),
         };
@@ -287,7 +270,7 @@ pub(crate) fn grade_here(
 }
 
 /// Fails with the reasons if some of `uploads` could not be graded.
-pub(super) fn require_marks(class: &Class, uploads: &[&Upload]) -> Result<(), CliError> {
+fn require_marks(class: &Class, uploads: &[&Upload]) -> Result<(), CliError> {
     let mut failures = Vec::new();
     for upload in uploads {
         if let Ok(Some(record)) = class.read_results(upload)

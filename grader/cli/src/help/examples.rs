@@ -23,7 +23,6 @@ const EXAMPLES: &[&str] = &[
     "sync classes --course my-course --moodle https://moodle.example.org",
     "sync classes --every 30s",
     "sync classes --grades --apply",
-    "merge part-1 part-2 --output class",
     "mark class",
     "rescore class",
     "rescore class --apply",

@@ -75,9 +75,8 @@ fn choose_parts(class: &Class, common: &Common) -> Result<(CourseParts, Option<S
 fn read_course(class: &Class, common: &Common) -> Result<CourseParts, CliError> {
     let common = class_course::recall(&[&class.dir], common)?;
     let preview = Update::begin_preview(class.clone());
-    let assignment = class.state.assignment.clone();
 
-    let (course, catalog) = update::catalog(&preview, &[], assignment, &common)?;
+    let (course, catalog) = update::catalog(&preview, &common)?;
     let materials = update::collect_materials(class, &course, &catalog)?;
     Ok(CourseParts { catalog, materials })
 }

@@ -29,8 +29,7 @@ pub(super) struct CourseChange {
 impl CourseChange {
     pub(super) fn find(class: &Class, common: &Common) -> Result<Self, CliError> {
         let preview = Update::begin_preview(class.clone());
-        let assignment = class.state.assignment.clone();
-        let (course, catalog) = update::catalog(&preview, &[], assignment, common)?;
+        let (course, catalog) = update::catalog(&preview, common)?;
 
         // This command is the remedy for an applied course that cannot be read.
         let applied = AppliedCourse::read(class, common).unwrap_or_default();
@@ -89,7 +88,7 @@ impl CourseChange {
         };
         let mut preview = Update::begin_preview(class.clone());
         preview.set_settings(settings.clone())?;
-        let uploads = cohort::unfinished(&preview.class, None, common);
+        let uploads = cohort::unfinished(&preview.class, common);
 
         // Even without uploads, a reference that fails its tests must not be applied.
         let gradings = |id: &_| Upload::count_with_exercise(&uploads, id);

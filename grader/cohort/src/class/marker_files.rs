@@ -197,11 +197,6 @@ impl MarkerFiles {
         Ok(remarks)
     }
 
-    /// Returns whether `other` has an entry that these files lack.
-    pub(crate) fn lacks_entries_of(&self, other: &Self) -> bool {
-        !other.count_entries_missing_from(self).is_empty()
-    }
-
     /// Counts, for each marker's file in `self`, the entries that the same file in `other` lacks.
     /// Files without such entries are left out.
     pub(crate) fn count_entries_missing_from(&self, other: &Self) -> Vec<ExtraEntries<'_>> {

@@ -3,7 +3,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::panic::AssertUnwindSafe;
-use std::str::FromStr;
 use std::sync::Arc;
 
 use futures_util::{FutureExt, StreamExt, stream};
@@ -36,42 +35,6 @@ pub enum Completion {
     Provisional,
     /// All checks are decided, so grading again would change nothing.
     Final,
-}
-
-/// One of `n` disjoint shares into which a class's uploads are split for grading, written `i/n`
-/// with `i` from 1.
-#[derive(Debug, Clone, Copy, derive_more::Display)]
-#[display("{index}/{count}")]
-pub struct Partition {
-    index: u32,
-    count: u32,
-}
-
-/// A text that is not a [`Partition`].
-#[derive(Debug, thiserror::Error)]
-#[error("expected `i/n` with i from 1 to n, as in `2/8`")]
-pub struct InvalidPartition;
-
-impl FromStr for Partition {
-    type Err = InvalidPartition;
-
-    fn from_str(text: &str) -> Result<Self, Self::Err> {
-        let (index, count) = text.split_once('/').ok_or(InvalidPartition)?;
-        match (index.parse(), count.parse()) {
-            (Ok(index), Ok(count)) if (1..=count).contains(&index) => Ok(Self { index, count }),
-            _ => Err(InvalidPartition),
-        }
-    }
-}
-
-impl Partition {
-    /// Returns whether `upload` is in this share of the class. The share depends only on the
-    /// upload's digest, so adding a late upload moves no other upload to a different share.
-    pub fn contains(self, upload: &Upload) -> bool {
-        let prefix = upload.key.get(..8).unwrap_or_default();
-        let hash = u32::from_str_radix(prefix, 16).unwrap_or(0);
-        hash % self.count + 1 == self.index
-    }
 }
 
 impl Record {

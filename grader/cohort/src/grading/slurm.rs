@@ -45,7 +45,7 @@ pub struct Slurm<'a> {
 /// A failure to grade with Slurm.
 #[derive(Debug, thiserror::Error)]
 enum SlurmError {
-    #[error("cannot run `{program}`: {error}; `--engine slurm` needs a login node of a cluster")]
+    #[error("cannot run `{program}`: {error}; `--tasks` needs a login node of a cluster")]
     CannotRun { program: String, error: io::Error },
     #[error("`{program}` failed: {stderr}")]
     Failed { program: String, stderr: String },

@@ -11,7 +11,7 @@ use tempfile::TempDir;
 use super::model::{Command, Handed, Marks, Policy, STUDENTS};
 use super::{OPERATIONS_LEFT, OWN_FILE};
 use crate::class::history;
-use crate::{Author, Class, CohortError, Completion, Download, Found, Partition, Record, Roster};
+use crate::{Author, Class, CohortError, Completion, Download, Found, Record, Roster};
 use crate::{Settings, Update, Upload};
 use moulinette_course::Course;
 use moulinette_course::catalog::{Catalog, Package};
@@ -183,15 +183,9 @@ impl Fixture {
         verdicts: &BTreeMap<u32, u8>,
         kill_after: Option<usize>,
     ) -> (Result<(), CohortError>, String) {
-        let parts = if command.name == "merge" {
-            vec![self.grade_part(command, 1), self.grade_part(command, 2)]
-        } else {
-            Vec::new()
-        };
-
         let mut announced = String::new();
         OPERATIONS_LEFT.set(kill_after);
-        let result = self.update(command, &parts, verdicts, &mut announced);
+        let result = self.update(command, verdicts, &mut announced);
         OPERATIONS_LEFT.set(None);
 
         if self.revision() > 0 && self.read("own file was written").is_empty() {
@@ -204,7 +198,6 @@ impl Fixture {
     fn update(
         &self,
         command: &Command,
-        parts: &[Class],
         verdicts: &BTreeMap<u32, u8>,
         announced: &mut String,
     ) -> Result<(), CohortError> {
@@ -213,18 +206,11 @@ impl Fixture {
             None => Update::begin(&self.path("class"), || {})?,
         };
         update.confirmed = command.confirm;
-        update.merge(parts)?;
 
-        // In a merge, the command's rubrics are those of the parts.
-        let policy = if parts.is_empty() {
-            command.policy
-        } else {
-            None
-        };
-        let catalog = prepare(&mut update, command, policy, parts)?;
+        let catalog = prepare(&mut update, command)?;
         if command.name == "cohort" {
             update.save()?;
-            grade(&update.class, None, verdicts)?;
+            grade(&update.class, verdicts)?;
         }
 
         let announce = |text: &str| {
@@ -233,49 +219,20 @@ impl Fixture {
         };
         update.finish(&catalog, command.name, announce).map(drop)
     }
-
-    fn grade_part(&self, command: &Command, index: u32) -> Class {
-        let dir = self.path(&format!("part-{index}"));
-        let _ = fs::remove_dir_all(&dir);
-        let mut update = Update::begin(&dir, || {}).unwrap();
-        let policy = match command.second_policy {
-            Some(second) if index == 2 => Some(second),
-            _ => command.policy,
-        };
-
-        let command = Command {
-            name: "cohort",
-            ..command.clone()
-        };
-        prepare(&mut update, &command, policy, &[]).unwrap();
-        update.save().unwrap();
-        grade(
-            &update.class,
-            format!("{index}/2").parse().ok(),
-            &BTreeMap::new(),
-        )
-        .unwrap();
-        update.into_class()
-    }
 }
 
-fn prepare(
-    update: &mut Update,
-    command: &Command,
-    policy: Option<Policy>,
-    parts: &[Class],
-) -> Result<Arc<Catalog>, CohortError> {
+fn prepare(update: &mut Update, command: &Command) -> Result<Arc<Catalog>, CohortError> {
     let mut course = COURSE.clone();
     if let Some(text) = &command.course {
         course.offer_rubric("course.toml", text, Path::new("edited").join("course.toml"));
     }
-    if let Some(policy) = policy {
+    if let Some(policy) = command.policy {
         for (name, text) in rubric_files(policy) {
             course.offer_rubric(name, &text, Path::new("edited").join(name));
         }
     }
 
-    let course = update.apply_rubrics(course, parts)?;
+    let course = update.apply_rubrics(course)?;
     let mut catalog = read_catalog(&course);
     if let Some(name) = command.assignment {
         Arc::make_mut(&mut catalog).rules.selected_assignment = Some(name.to_owned());
@@ -417,15 +374,9 @@ fn records(passes: u8) -> Vec<CheckRecord> {
 }
 
 /// Reads each verdict from the stored copy of the upload.
-pub fn grade(
-    class: &Class,
-    part: Option<Partition>,
-    verdicts: &BTreeMap<u32, u8>,
-) -> Result<(), CohortError> {
+pub fn grade(class: &Class, verdicts: &BTreeMap<u32, u8>) -> Result<(), CohortError> {
     for upload in class.uploads() {
-        if part.is_some_and(|part| !part.contains(upload))
-            || class.completion(upload) == Completion::Final
-        {
+        if class.completion(upload) == Completion::Final {
             continue;
         }
         let mut submission = class.submission(&upload.key)?;

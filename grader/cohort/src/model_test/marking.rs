@@ -65,7 +65,7 @@ impl Site {
     fn run(&self, uploads: &[(&str, &str)], confirm: bool) -> Result<(), CohortError> {
         let mut update = Update::begin(&self.fixture.path("class"), || {})?;
         update.confirmed = confirm;
-        let course = update.apply_rubrics(self.course.clone(), &[])?;
+        let course = update.apply_rubrics(self.course.clone())?;
         let catalog = fixture::read_catalog(&course);
         let id = exercise_id("ex");
         let mut settings = Settings::default();
@@ -113,7 +113,7 @@ impl Site {
 
         update.prepare(&course, &catalog)?;
         update.save()?;
-        fixture::grade(&update.class, None, &BTreeMap::new())?;
+        fixture::grade(&update.class, &BTreeMap::new())?;
         update.finish(&catalog, "cohort", |_| Ok(())).map(drop)
     }
 

@@ -44,13 +44,11 @@ pub struct Command {
     pub has_roster: bool,
     /// The text of a roster, in place of the one that `handed` implies.
     pub roster: Option<String>,
-    /// The rubrics of `--rubrics`, or those of the parts of a merge.
+    /// The rubrics of `--rubrics`.
     pub policy: Option<Policy>,
     /// The text of `course.toml`, in place of the one that `policy` implies.
     pub course: Option<String>,
     pub assignment: Option<&'static str>,
-    /// Other rubrics for the second part.
-    pub second_policy: Option<Policy>,
     /// A student, and the verdicts that come out differently this time.
     pub regrade: Option<(&'static str, u8)>,
     pub remove: Option<&'static str>,
@@ -243,11 +241,7 @@ impl Model {
 
     /// Applies any command but a restore. Returns `None` if it must be refused.
     fn change(&mut self, command: &Command) -> Option<()> {
-        self.state.policy = if command.name == "merge" {
-            self.merged_policy(command)?
-        } else {
-            command.policy.unwrap_or(self.state.policy)
-        };
+        self.state.policy = command.policy.unwrap_or(self.state.policy);
 
         for (&id, &adjustment) in &self.file.adjustments {
             if self.adjusted.contains_key(&(id, adjustment)) {
@@ -280,28 +274,6 @@ impl Model {
 
         self.state.decisions = self.file.clone();
         Some(())
-    }
-
-    /// Returns the rubrics after a merge, or `None` if the parts disagree without confirmation.
-    fn merged_policy(&self, command: &Command) -> Option<Policy> {
-        let course = Policy::COURSE;
-        let own = self.state.policy;
-        let parts = command.policy.unwrap_or(course);
-        if command.second_policy.is_some_and(|second| second != parts) && !command.confirm {
-            return None;
-        }
-
-        // A file of the parts that equals the course's does not replace the class's own.
-        let mut merged = parts;
-        if parts.points == course.points && parts.voids == course.voids {
-            merged.points = own.points;
-            merged.voids = own.voids;
-        }
-        if parts.due == course.due && parts.best == course.best {
-            merged.due = own.due;
-            merged.best = own.best;
-        }
-        Some(merged)
     }
 
     /// Enrols the students whom `handed` makes known, and adds an upload that is new.

@@ -39,28 +39,6 @@ pub enum UpdateError {
     ReassignedIds(#[from] ReassignedIds),
     #[error("{}", join_lines(.0))]
     Unconfirmed(Vec<Unconfirmed>),
-    /// Two class directories cannot be merged. `difference` names the first setting or input in
-    /// which they differ.
-    #[error(
-        "`{first}` and `{other}` differ in {difference}; grade all parts with the same program, \
-         input and options"
-    )]
-    PartsDiffer {
-        first: PathBuf,
-        other: PathBuf,
-        difference: String,
-    },
-    /// Two class directories to merge have different rubrics. `changes` has an indented line for
-    /// each setting that differs.
-    #[error(
-        "`{first}` and `{other}` have different rubrics:\n{changes}\nNothing was changed. Give the \
-         right ones with `--rubrics`, or add `--confirm` to use those of `{first}`."
-    )]
-    RubricsOfPartsDiffer {
-        first: PathBuf,
-        other: PathBuf,
-        changes: String,
-    },
 }
 
 /// A change that is applied only with `--confirm`.

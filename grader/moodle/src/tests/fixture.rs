@@ -300,9 +300,7 @@ impl Fixture {
         if update.existing_class().is_none() {
             update.class.state.start_syncing();
         }
-        let course = update
-            .apply_rubrics(self.course.borrow().clone(), &[])
-            .unwrap();
+        let course = update.apply_rubrics(self.course.borrow().clone()).unwrap();
         let catalog = read_catalog(&course, self.week.clone());
 
         let mut settings = Settings::default();

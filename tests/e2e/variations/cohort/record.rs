@@ -75,16 +75,8 @@ fn stale_rubrics_need_confirmation() {
     site.write("roster.csv", "id,submitted_at\nada,2026-10-14 10:00\n");
     write_due_date(&site, "early", "2026-10-11");
     write_due_date(&site, "moved", "2026-10-20");
-    let part = |index: u32, rubrics: &str| {
-        let options = format!("--partition {index}/2 --rubrics {rubrics} --roster roster.csv");
-        site.run(&format!(
-            "cohort in -o part{index} -e ex26 --seed 0 {options}"
-        ))
+    site.run(&format!("{GRADE} --rubrics early --roster roster.csv"))
         .expect(0);
-    };
-    part(1, "early");
-    part(2, "early");
-    site.run("merge part1 part2 -o out").expect(0);
     assert_eq!(site.grades("out", "mark"), ["70.00"]);
 
     // A folder with one rubric leaves the due date alone. A fresh export would drop it.
@@ -109,20 +101,12 @@ fn stale_rubrics_need_confirmation() {
         "{stderr}"
     );
 
-    part(1, "moved");
-    assert!(
-        site.run("merge part1 part2 -o out")
-            .expect(2)
-            .stderr
-            .contains("have different rubrics")
-    );
-    part(2, "moved");
-    assert!(
-        site.run("merge part1 part2 -o out")
-            .expect(0)
-            .stdout
-            .contains("because: days late 3 -> 0")
-    );
+    let stdout = site
+        .run("cohort in -o out --rubrics moved")
+        .expect(0)
+        .stdout;
+    assert!(stdout.contains("because: days late 3 -> 0"), "{stdout}");
+
     site.run("cohort in -o out --rubrics early").expect(2);
     assert_eq!(site.grades("out", "mark"), ["100.00"]);
     site.run("cohort in -o out --rubrics early --confirm")

@@ -1,4 +1,4 @@
-//! Work is done once and never lost: kills, host faults, late uploads and partitions.
+//! Work is done once and never lost: kills, host faults and late uploads.
 
 use std::collections::BTreeMap;
 use std::os::unix::fs::{PermissionsExt, symlink};
@@ -148,47 +148,4 @@ fn only_missing_work_is_done() {
             .stderr
             .contains("another seed")
     );
-}
-
-#[test]
-#[ignore = "slow"]
-fn parts_merge_into_the_whole_class() {
-    let site = Site::new();
-    // These have no library, so nothing is compiled. They are enough to leave no part empty.
-    (0..30).for_each(|number| site.write(&format!("in/example-{number}/ex26_{number}/README"), ""));
-    site.submit("ada", &source("perfect"));
-    for options in ["all", "a --partition 1/2", "b --partition 2/2"] {
-        site.run(&format!("cohort in -e ex26 --seed 0 -o {options}"))
-            .expect(0);
-    }
-    let a = names(&site.path("a").join("results")).len();
-    let b = names(&site.path("b").join("results")).len();
-    assert_eq!(a + b, 31);
-    let gaps = site.run("merge a -o out").expect(70);
-    assert!(
-        gaps.stdout.contains("pending: ") && gaps.stderr.contains(&format!("work of {b} students")),
-        "{gaps:?}"
-    );
-    site.run("merge a b -o out").expect(0);
-    site.assert_same(["all", "out"]);
-
-    for (field, value, message) in [
-        ("/settings/seed", 1.into(), "the seed"),
-        (
-            "/settings/exercises/ex26",
-            "other".into(),
-            "the course version",
-        ),
-        ("/uploads/0/name", "other".into(), "the upload `ada`"),
-    ] {
-        let mut state = site.json("b/class.json");
-        *state.pointer_mut(field).unwrap() = value;
-        site.write("c/class.json", state.to_string());
-        assert!(
-            site.run("merge a c -o out")
-                .expect(2)
-                .stderr
-                .contains(message)
-        );
-    }
 }

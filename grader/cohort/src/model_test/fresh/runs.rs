@@ -155,7 +155,7 @@ impl Directory {
 
         update.prepare(&plan.course(), &catalog)?;
         if is_cohort {
-            fixture::grade(&update.class, None, &BTreeMap::new())?;
+            fixture::grade(&update.class, &BTreeMap::new())?;
         }
         update.record(&catalog, "test", |_| Ok(()))?;
         self.state = update.into_class().state;
