@@ -117,9 +117,9 @@ pub(super) fn locate_cache(common: &Common) -> Result<PathBuf, CliError> {
 }
 
 /// Reads the course of the class or folder `dir` as its files are now. `--rubrics` is left out,
-/// since a class has recorded those files.
+/// since each class of a folder can have other rubrics.
 pub(super) fn read_present(dir: &Path, common: &Common) -> Result<Course, CliError> {
-    let mut common = class_course::recall(&[dir], common)?;
+    let mut common = class_course::recall_course(dir, common)?;
     common.rubrics = None;
     session::course(&common)
 }

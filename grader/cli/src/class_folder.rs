@@ -3,8 +3,8 @@
 use std::path::{Path, PathBuf};
 
 use crate::{CliError, Common, applied_course, output, selection};
-use moulinette_cohort::Class;
 use moulinette_cohort::class::folder;
+use moulinette_cohort::{Class, FolderLink};
 use moulinette_course::Course;
 use moulinette_model::rules::{Assignment, CourseRules};
 use moulinette_moodle::{Address, read_address};
@@ -75,6 +75,11 @@ pub(super) struct SyncedFolder<'a> {
 }
 
 impl SyncedFolder<'_> {
+    /// Makes the synced folder remember `target`, for the classes of later assignments.
+    pub(super) fn remember(&self, link: FolderLink, target: Option<&Path>) -> Result<(), CliError> {
+        link.write(self.dir, target).map_err(CliError::failed)
+    }
+
     /// Describes the class for the new `assignment`, and creates the class if `applies` is set.
     pub(super) fn add_class(
         &self,

@@ -7,7 +7,7 @@ use clap::Args;
 
 use super::export::ExportArgs;
 use super::update::{self, UpdateArgs};
-use super::{CliError, Common, Exit, class_course, output, selection, session};
+use super::{CliError, Common, Exit, class_course, class_rubrics, output, selection, session};
 use moulinette_cohort::{
     Class, CohortError, Completion, Concern, Input, Platform, Roster, RosterFiles, Settings,
     Update, Upload,
@@ -70,8 +70,12 @@ pub struct CohortArgs {
 /// Runs the command `cohort`: adds the uploads to the class, grades the uploads that have no final
 /// results, and writes the grades.
 pub(super) fn run(args: &CohortArgs, common: &Common) -> Result<Exit, CliError> {
-    // Without `--course`, use the course that the class was graded with before.
+    // Without `--course` and `--rubrics`, use the folders that the class was graded with before.
     let common = &class_course::for_grading(&args.output, common)?;
+    if common.rubrics.is_some() {
+        let rubrics = class_rubrics::describe(common.rubrics.as_deref());
+        output::print(&format!("Using {rubrics}."))?;
+    }
 
     // Validate the options before any work.
     let exports = args.exports.open(&args.output)?;
@@ -86,7 +90,6 @@ pub(super) fn run(args: &CohortArgs, common: &Common) -> Result<Exit, CliError> 
 
     args.crates.decide(&mut update.class, common)?;
 
-    // A class may have rubrics of its own, which replace those of the course.
     let course = update.apply_rubrics(session::course(common)?)?;
     let catalog = Arc::new(select(args, update.existing_class(), &course, common)?);
     let mut grader = set_up_class(args, &mut update, &course, &catalog, common)?;

@@ -30,6 +30,7 @@ pub(super) struct HistoryArgs {
 /// Restores a state of the class, shows the changes of one state, or lists all states.
 pub(super) fn run(args: &HistoryArgs, common: &Common) -> Result<Exit, CliError> {
     Class::refuse_version_1(&args.dir)?;
+    Class::refuse_own_rubrics(&args.dir)?;
     if let Some(number) = args.restore {
         return restore(args, number, common);
     }
@@ -89,14 +90,8 @@ fn summarize(heading: &history::Heading) -> String {
 /// Makes the state `number` the current state of the class, and writes its grades and reports
 /// again.
 fn restore(args: &HistoryArgs, number: u32, common: &Common) -> Result<Exit, CliError> {
-    if common.rubrics.is_some() {
-        return Err(CliError::Usage(
-            "a state has its own rubrics; leave out `--rubrics`, and rescore afterwards".to_owned(),
-        ));
-    }
-
     // Without `--course`, use the course that the class was graded with.
-    let common = &class_course::recall(&[&args.dir], common)?;
+    let common = &class_course::recall(&args.dir, common)?;
 
     // Lock the class and load the earlier state. The closure is called if another run holds the
     // lock.
@@ -106,7 +101,7 @@ fn restore(args: &HistoryArgs, number: u32, common: &Common) -> Result<Exit, Cli
     update.confirmed = args.confirm;
 
     // Score the restored class with the rubrics of that state.
-    let (course, catalog) = update::catalog(&update, common)?;
+    let (course, catalog) = update::catalog(&mut update, common)?;
     update.prepare(&course, &catalog)?;
     update::remember_course(&mut update, &course, &catalog, common)?;
 

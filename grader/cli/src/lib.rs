@@ -14,6 +14,7 @@ mod args;
 mod catalog;
 mod class_course;
 mod class_folder;
+mod class_rubrics;
 mod cohort;
 mod current_course;
 mod default_card;

@@ -15,7 +15,7 @@ pub struct Common {
     /// The folder of the course [default: the program's own course, if it has one]
     #[arg(long, global = true, value_name = "DIR")]
     pub(crate) course: Option<PathBuf>,
-    /// Read the rubrics from another directory
+    /// Read the rubrics from another directory; a class remembers DIR until `--rubrics none`
     #[arg(long, global = true, value_name = "DIR")]
     pub(crate) rubrics: Option<PathBuf>,
     /// Work on the exercises of one assignment (see `moulinette list`)

@@ -8,9 +8,9 @@ use super::applied_course::GradingArgs;
 use super::class_folder::{self, Failures, SyncedFolder};
 use super::export::ExportArgs;
 use super::update::{self, UpdateArgs};
-use super::{CliError, Common, Exit, class_course, output, session};
+use super::{CliError, Common, Exit, class_course, class_rubrics, output, session};
 use moulinette_cohort::class::folder;
-use moulinette_cohort::{Class, CourseLink};
+use moulinette_cohort::{Class, FolderLink};
 use moulinette_course::catalog::read_rules;
 use moulinette_host::signals;
 use moulinette_report::sanitize;
@@ -48,17 +48,33 @@ pub(super) fn run(args: &RescoreArgs, common: &Common) -> Result<Exit, CliError>
         ));
     }
 
-    let common = &class_course::recall(&[&args.dir], common)?;
+    // Each class recalls its rubrics itself, because one week can have other rubrics.
+    let common = &class_course::recall_course(&args.dir, common)?;
     let mut failures = Failures::default();
     if let Some(site) = &site {
+        // Moulinette 3 did not remember a folder's rubrics, so a new class could get wrong ones.
+        if common.rubrics.is_none() {
+            class_rubrics::refuse_own(&args.dir)?;
+        }
+        let common = &Common {
+            rubrics: class_rubrics::choose(&args.dir, common)?,
+            ..common.clone()
+        };
+        let rubrics = class_rubrics::describe(common.rubrics.as_deref());
+        output::print(&format!("Looking for new assignments, with {rubrics}."))?;
+
         // An invalid `course.toml` is reported once, and not for each class.
         let course = &session::course(common)?;
         let rules = read_rules(course)?;
         let dir = &args.dir;
-        if args.apply
-            && let Some(root) = &common.course
-        {
-            CourseLink::write(dir, root).map_err(CliError::failed)?;
+        let folder = SyncedFolder { dir, site, course };
+        if args.apply {
+            folder.remember(FolderLink::Course, common.course.as_deref())?;
+        }
+
+        // With `--assignment`, the rubrics are meant for that assignment alone.
+        if args.apply && common.assignment.is_none() {
+            folder.remember(FolderLink::Rubrics, common.rubrics.as_deref())?;
         }
 
         let mut new = class_folder::list_new(dir, &rules);
@@ -68,7 +84,6 @@ pub(super) fn run(args: &RescoreArgs, common: &Common) -> Result<Exit, CliError>
                 .as_ref()
                 .is_none_or(|name| it.name == *name)
         });
-        let folder = SyncedFolder { dir, site, course };
         for assignment in &new {
             failures.note(
                 &assignment.name,
@@ -101,8 +116,12 @@ fn rescore_class(dir: &Path, args: &RescoreArgs, common: &Common) -> Result<Exit
     // An update creates a missing directory, so open the class first to refuse a mistyped path.
     let class = Class::open(dir)?;
 
-    // Without `--course`, use the course that the class was graded with.
-    let common = &class_course::recall(&[dir], common)?;
+    let has_options =
+        args.update.changes_class() || common.lang.is_some() || common.rubrics.is_some();
+
+    // Without `--course` and `--rubrics`, use the folders that the class was graded with.
+    let common = &class_course::recall(dir, common)?;
+    let rubrics = class_rubrics::describe(common.rubrics.as_deref());
     let exports = args.exports.open(dir)?;
 
     let mut change = None;
@@ -113,17 +132,17 @@ fn rescore_class(dir: &Path, args: &RescoreArgs, common: &Common) -> Result<Exit
     // A new state makes `sync` look at every report, so a folder's unchanged classes get none.
     if dir != args.dir {
         let name = folder::name_of(dir);
-        let has_options =
-            args.update.changes_class() || common.lang.is_some() || common.rubrics.is_some();
         let has_edits = !class
             .unapplied_edits()
             .map_err(CliError::failed)?
             .is_empty();
         if !has_options && !has_edits && change.as_ref().is_some_and(CourseChange::is_empty) {
-            return output::print(&format!("{name}: unchanged")).map(|()| Exit::Done);
+            output::print(&format!("{name}: unchanged, with {rubrics}"))?;
+            return Ok(Exit::Done);
         }
         output::print(&format!("{name}:"))?;
     }
+    output::print(&format!("Using {rubrics}."))?;
 
     // The class is not locked yet, so `sync` goes on meanwhile.
     if let Some(change) = &change {
@@ -138,7 +157,7 @@ fn rescore_class(dir: &Path, args: &RescoreArgs, common: &Common) -> Result<Exit
         options.begin_preview(class)
     };
 
-    let (course, catalog) = update::catalog(&pending, common)?;
+    let (course, catalog) = update::catalog(&mut pending, common)?;
     if let Some(change) = &change {
         change.bring_into(&mut pending, &course, args.grading, common)?;
     }

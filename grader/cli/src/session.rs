@@ -1,7 +1,7 @@
 //! Set-up shared by the commands: the course, its catalog, the host and the grader.
 
 use std::env;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::{Arc, LazyLock};
 
 use super::{CliError, Common, Program, output, progress};
@@ -93,7 +93,12 @@ pub(super) fn course(common: &Common) -> Result<Course, CliError> {
         Course::embedded(embedded)
     };
 
-    match &common.rubrics {
+    with_rubrics(course, common.rubrics.as_deref())
+}
+
+/// Returns `course` with the files in `folder`, if there is a folder, in place of its rubrics.
+pub(super) fn with_rubrics(course: Course, folder: Option<&Path>) -> Result<Course, CliError> {
+    match folder {
         Some(directory) if !directory.is_dir() => Err(CliError::Usage(format!(
             "`{}` is not a directory; --rubrics needs a directory with ex00.toml, ...",
             directory.display()

@@ -25,7 +25,7 @@ pub(super) fn run(args: &SimilarityArgs, common: &Common) -> Result<Exit, CliErr
     let class = Class::open(&args.dir).map_err(CliError::usage)?;
 
     // Without `--course`, use the course that the class was graded with.
-    let common = &class_course::recall(&[&args.dir], common)?;
+    let common = &class_course::recall(&args.dir, common)?;
     let course = session::course(common)?;
     if course.handout().is_some() {
         return Err(handout::needs_solutions("similarity"));

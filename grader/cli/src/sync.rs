@@ -8,10 +8,12 @@ use jiff::{SignedDuration, Timestamp};
 
 use crate::applied_course::{self, GradingArgs};
 use crate::class_folder::{self, Failures, SyncedFolder};
-use crate::{CliError, Common, Exit, class_course, cohort, output, selection, session};
+use crate::{
+    CliError, Common, Exit, class_course, class_rubrics, cohort, output, selection, session,
+};
 use moulinette_cohort::class::folder;
 use moulinette_cohort::export::Withheld;
-use moulinette_cohort::{Class, CourseLink};
+use moulinette_cohort::{Class, FolderLink};
 use moulinette_course::catalog::read_rules;
 use moulinette_model::advise;
 use moulinette_moodle::{Address, Connection, Sending, Service, Token};
@@ -61,7 +63,9 @@ pub(super) fn run(args: &SyncArgs, common: &Common) -> Result<Exit, CliError> {
         None => false,
     };
     let has_classes = !class_folder::list_classes(dir)?.is_empty();
-    if !is_class && !has_classes {
+    if is_class || has_classes {
+        require_same_rubrics(dir, common)?;
+    } else {
         // A guessed course is refused before a token is asked for.
         class_course::for_grading(dir, common)?;
     }
@@ -148,6 +152,22 @@ fn require_synced(class: &Class, common: &Common) -> Result<(), CliError> {
     Ok(())
 }
 
+/// Fails if the existing class or folder `dir` has lost its rubrics, or if `--rubrics` names other
+/// rubrics. Only `rescore` changes the rubrics of a synced class, because it has a preview.
+fn require_same_rubrics(dir: &Path, common: &Common) -> Result<(), CliError> {
+    class_rubrics::refuse_own(dir)?;
+
+    if folder::is_class(dir) || class_folder::read_site(dir)?.is_some() {
+        class_rubrics::require_remembered(dir, common)?;
+    }
+    if common.rubrics.is_some() {
+        for class in class_folder::list_classes(dir)? {
+            class_rubrics::require_remembered(&class, common)?;
+        }
+    }
+    Ok(())
+}
+
 /// Fails unless the folder `dir` has a class for `assignment`.
 fn require_class_of(assignment: &str, dir: &Path) -> Result<(), CliError> {
     let classes = class_folder::list_classes(dir)?;
@@ -171,6 +191,7 @@ fn create_class(
     token: &Token,
     common: &Common,
 ) -> Result<(), CliError> {
+    let common = &class_course::recall(dir, common)?;
     let moodle = Connection::open(address.clone(), token.clone())?;
     let course = session::course(common)?;
     let catalog = selection::named_or_released(&course, &[], common)?;
@@ -205,11 +226,10 @@ fn create_folder(
     }
 
     moulinette_moodle::write_address(dir, site)?;
-    if let Some(root) = &common.course {
-        CourseLink::write(dir, root).map_err(CliError::failed)?;
-    }
-
     let folder = SyncedFolder { dir, site, course };
+    folder.remember(FolderLink::Course, common.course.as_deref())?;
+    folder.remember(FolderLink::Rubrics, common.rubrics.as_deref())?;
+
     for assignment in class_folder::list_new(dir, &rules) {
         let applies = true;
         failures.note(

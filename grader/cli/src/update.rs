@@ -9,7 +9,7 @@ use super::export::{ExportArgs, Exports};
 use super::{CliError, Common, Exit, output, selection, session};
 use moulinette_authoring::statement;
 use moulinette_cohort::{
-    AttentionList, Class, Materials, Roster, RosterFiles, Row, Student, Update,
+    AttentionList, Class, FolderLink, Materials, Roster, RosterFiles, Row, Student, Update,
 };
 use moulinette_course::Course;
 use moulinette_course::catalog::{Catalog, Package, read_rules};
@@ -73,15 +73,17 @@ impl UpdateArgs {
     }
 }
 
-/// Makes the class remember the folder of its course, and the materials with which it can be marked
-/// without that folder. For a synced class, `course` becomes the applied course.
+/// Makes the class remember the folders of its course and its rubrics, and the materials with which
+/// it can be marked without these folders. For a synced class, `course` becomes the applied course.
 pub(super) fn remember_course(
     update: &mut Update,
     course: &Course,
     catalog: &Catalog,
     common: &Common,
 ) -> Result<(), CliError> {
-    update.remember_course(common.course.as_deref())?;
+    update.remember_folder(FolderLink::Course, common.course.as_deref())?;
+    update.remember_folder(FolderLink::Rubrics, common.rubrics.as_deref())?;
+
     if update.class.state.is_synced() && !update.is_preview() {
         let cache = cache::root(common.cache_dir.as_deref()).map_err(CliError::failed)?;
         update
@@ -114,16 +116,15 @@ pub(super) fn warn_of_wait(dir: &Path, common: &Common) {
 /// `update` holds the class that is being changed.
 ///
 /// Fails if `--assignment` names another assignment than the class has.
-pub(super) fn catalog(update: &Update, common: &Common) -> Result<(Course, Catalog), CliError> {
-    let graded = &update.class.state;
-    let assignment = graded.assignment.clone();
+pub(super) fn catalog(update: &mut Update, common: &Common) -> Result<(Course, Catalog), CliError> {
+    let assignment = update.class.state.assignment.clone();
     if common.assignment.is_some() && common.assignment != assignment {
         return Err(CliError::Usage(
             "the class was not graded for this assignment; leave out `--assignment`".to_owned(),
         ));
     }
     let course = update.apply_rubrics(session::course(common)?)?;
-    let exercises = graded.assigned_exercises(&read_rules(&course)?);
+    let exercises = update.class.state.assigned_exercises(&read_rules(&course)?);
     let common = Common {
         assignment,
         ..common.clone()

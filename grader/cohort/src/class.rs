@@ -24,11 +24,11 @@ use moulinette_model::run_results::RunResults;
 use moulinette_submission::load::{LoadOutcome, OtherFiles, Submission};
 
 mod applied_course;
-pub(crate) mod course_link;
 mod enrolment;
 mod error;
 mod exercises;
 pub mod folder;
+pub(crate) mod folder_link;
 pub mod history;
 pub(crate) mod intake;
 pub(crate) mod judgement;

@@ -25,8 +25,8 @@
 //! [`similarity`] only reads graded classes, and looks for copied work.
 //!
 //! Sources and results are stored under digests, so a copy of `class.json` is a complete earlier
-//! state. Restoring a state must not undo the place of the course, the exported grades or the
-//! assistants' links, so these three are stored beside the states.
+//! state. Restoring a state must not undo the places of the course and the rubrics, the exported
+//! grades or the assistants' links, so these are stored beside the states.
 
 use std::io;
 
@@ -48,7 +48,7 @@ mod uploads;
 mod model_test;
 
 pub use attention::{Attention, Concern};
-pub use class::course_link::CourseLink;
+pub use class::folder_link::FolderLink;
 pub use class::intake::{Download, MIN_PRIVATE_SEED, random_seed};
 pub use class::materials::Materials;
 pub use class::rubrics::Rubrics;
@@ -99,7 +99,7 @@ pub enum CohortError {
     /// A marker's request is invalid.
     #[error(transparent)]
     Marking(#[from] decisions::marking::RequestError),
-    /// A rubric in `applied-rubrics/` is invalid.
+    /// A recorded rubric is invalid.
     #[error(transparent)]
     Rubrics(#[from] Invalid),
     /// A stored file is damaged or missing. Nothing was deleted.

@@ -243,12 +243,14 @@ impl Sequence {
             .push(format!("{command:?}, killed after {kill_after:?}"));
         let expected = self.model.apply(command);
         let before = self.fixture.read("class/class.json");
+        let link_before = self.fixture.read("class/.rubrics.json");
         let revision = self.fixture.revision();
 
         let verdicts = expected.as_ref().map(Model::verdicts).unwrap_or_default();
         let (result, announced) = self.fixture.run(command, &verdicts, kill_after);
         let is_killed = matches!(&result, Err(CohortError::Host(error)) if error.to_string().ends_with("killed"));
         let is_saved = self.fixture.read("class/class.json") != before;
+        let has_new_link = self.fixture.read("class/.rubrics.json") != link_before;
 
         let Some(next) = expected else {
             assert!(
@@ -256,7 +258,10 @@ impl Sequence {
                     || matches!(&result, Err(error) if error.is_invalid_input() && error.to_string().contains("--confirm")),
                 "{result:?}"
             );
-            assert!(!is_saved, "a refused command changed the class");
+            assert!(
+                !is_saved && !has_new_link,
+                "a refused command changed the class"
+            );
             *tally.entry("refused").or_default() += 1;
             self.check_files();
             return false;
@@ -267,6 +272,10 @@ impl Sequence {
             .entry(if is_killed { "killed" } else { command.name })
             .or_default() += 1;
 
+        // A kill can come after the class has remembered the rubrics, and before it applies them.
+        if has_new_link {
+            self.model.rubrics = next.rubrics;
+        }
         if is_saved || !is_killed {
             self.model = next;
             self.model.is_unfinished = true;
@@ -353,6 +362,7 @@ impl Sequence {
 
             let is_settled = !self.model.is_unfinished
                 && self.shown.len() == 1
+                && self.model.rubrics == self.model.state.policy
                 && self.model.file == self.model.state.decisions;
             if is_settled && self.dice.below(25) == 0 {
                 self.damage(tally);

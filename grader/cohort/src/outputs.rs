@@ -195,7 +195,7 @@ fn begin_writing(class: &Class, untouched: &[String]) -> io::Result<Writer> {
         planned.insert(format!("{APPLIED_RUBRICS}/{name}"));
     }
 
-    // An edit in `applied-rubrics/` has been applied by now, so it needs no copy.
+    // An edit in `applied-rubrics/` needs no copy if the real rubric has the same edit.
     let is_applied_rubric = |file: &str, bytes: &[u8]| match file.split_once('/') {
         Some((APPLIED_RUBRICS, name)) => state.rubrics.text(name).as_bytes() == bytes,
         _ => false,

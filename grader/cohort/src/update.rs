@@ -7,11 +7,10 @@
 use std::fs::File;
 use std::path::Path;
 
-use super::{Attention, Class, ClassState, CohortError, Concern, CourseLink, Settings, export};
+use super::{Attention, Class, ClassState, CohortError, Concern, FolderLink, Settings, export};
 use crate::class::materials::Materials;
 use crate::class::setting_change::Change;
-use crate::disk::layout::{APPLIED_RUBRICS, STATE_FILE};
-use moulinette_course::Course;
+use crate::disk::layout::STATE_FILE;
 
 mod announce;
 mod error;
@@ -19,6 +18,7 @@ mod finish;
 mod hand_marks;
 mod prepare;
 mod restore;
+mod rubrics;
 mod suggestions;
 mod synced;
 mod teachers_grades;
@@ -98,26 +98,6 @@ impl Update {
         self.notes.push(Attention::new(concern, text));
     }
 
-    /// Returns `course` with the rubrics that apply to the class.
-    ///
-    /// Each file comes from the first of these sources that has the file: `--rubrics`, an edit in
-    /// `applied-rubrics/`, the class's own files, and the course.
-    pub fn apply_rubrics(&self, mut course: Course) -> Result<Course, CohortError> {
-        let dir = &self.class.dir;
-        let rubrics = &self.class.state.rubrics;
-        if self.is_restoring() {
-            rubrics.apply_all(&mut course, dir);
-            return Ok(course);
-        }
-
-        // A course keeps the first replacement that it is offered for a file.
-        for (name, text) in self.class.edited_rubrics()? {
-            course.offer_rubric(name, &text, dir.join(APPLIED_RUBRICS).join(name));
-        }
-        rubrics.override_course_rubrics(&mut course, dir);
-        Ok(course)
-    }
-
     /// Sets the settings with which uploads are graded. Fails if the seed differs from the seed of
     /// the existing class.
     ///
@@ -147,13 +127,14 @@ impl Update {
         Ok(())
     }
 
-    /// Makes the class remember that its course is in the folder `course`. Does nothing in a
-    /// preview.
-    pub fn remember_course(&self, course: Option<&Path>) -> Result<(), CohortError> {
-        if let Some(course) = course
-            && self.lock.is_some()
-        {
-            CourseLink::write(&self.class.dir, course)?;
+    /// Makes the class remember `folder`, as with [`FolderLink::write`]. Does nothing in a preview.
+    pub fn remember_folder(
+        &self,
+        link: FolderLink,
+        folder: Option<&Path>,
+    ) -> Result<(), CohortError> {
+        if self.lock.is_some() {
+            link.write(&self.class.dir, folder)?;
         }
         Ok(())
     }

@@ -184,7 +184,7 @@ impl Course {
                 return Err(CourseError::NoRubric(source));
             }
 
-            self.offer_rubric(&name, &String::from_utf8_lossy(&bytes), source);
+            self.replace_rubric(&name, &String::from_utf8_lossy(&bytes), source);
         }
 
         if self.replaced.is_empty() {
@@ -194,12 +194,7 @@ impl Course {
     }
 
     /// Replaces the file `name` of `rubrics/` with `text`, which was read from the path `source`.
-    /// Does nothing if that file has been replaced already.
-    pub fn offer_rubric(&mut self, name: &str, text: &str, source: PathBuf) {
-        if self.has_replaced_rubric(name) {
-            return;
-        }
-
+    pub fn replace_rubric(&mut self, name: &str, text: &str, source: PathBuf) {
         let path = format!("rubrics/{name}");
         let original = self.original_rubric(name).into_owned();
         self.insert(path.clone(), text.to_owned());

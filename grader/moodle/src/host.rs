@@ -14,7 +14,9 @@ pub type Log<'a> = &'a dyn Fn(&str);
 /// The course, the grader and the clock of this machine.
 pub trait Host {
     /// Describes the edits of the course that concern `class`, and that it has not applied yet.
-    fn list_course_edits(&self, class: &Class) -> Vec<String>;
+    ///
+    /// Fails if the folder from which `class` takes its rubrics cannot be read.
+    fn list_course_edits(&self, class: &Class) -> Result<Vec<String>, SyncError>;
 
     /// Returns a line for the log if the course has unapplied edits that no earlier call has seen.
     fn watch_course(&self) -> Option<String>;

@@ -9,6 +9,7 @@ mod inputs;
 mod judges;
 mod record;
 mod recovery;
+mod rubrics;
 
 /// Returns the source of a sample of ex26.
 fn source(sample: &str) -> String {

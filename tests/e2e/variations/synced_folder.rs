@@ -4,7 +4,7 @@ use std::fs;
 use std::io::{BufRead, BufReader, Lines};
 use std::process::{Child, ChildStdout, Command, Stdio};
 
-use crate::support::{Outcome, Site, assert_contains, finish};
+use crate::support::{Outcome, Site, assert_contains, copy, finish};
 use moulinette_moodle::testing::{self, StandIn, TOKEN};
 
 const RULES: &str = "course/rubrics/course.toml";
@@ -194,4 +194,73 @@ fn running_sync_follows_the_course_once_an_edit_is_applied() {
     fs::rename(site.path("course"), site.path("moved")).unwrap();
     run(&site, "sync classes").expect(0);
     assert!(elsewhere.site().requests.is_empty());
+}
+
+#[test]
+fn folder_remembers_its_rubrics() {
+    let first = StandIn::start(testing::Site::new(1));
+    let second = first.add(testing::Site::new(1));
+    let now = first.site().now;
+    first.site().due = now - 1000;
+
+    // The weeks are only in the folder `mine`.
+    let site = Site::new();
+    adopt(&site, "alpha", 3);
+    let without_weeks = site.read(RULES);
+    assign(&site, "week-1", "alpha", &first);
+    site.write("mine/course.toml", site.read(RULES));
+    assign(&site, "week-2", "alpha", &second);
+    let with_both_weeks = site.read(RULES);
+    site.write(RULES, without_weeks);
+
+    upload(&first, 11, "alpha");
+    let base = first.base();
+    run(
+        &site,
+        &format!("sync classes --course course --rubrics mine --moodle {base}"),
+    )
+    .expect(0);
+    run(&site, "sync classes --rubrics mine").expect(0);
+    let refused = run(&site, "sync classes --rubrics none").expect(2);
+    assert_contains(&refused.stderr, "rescore classes --apply --rubrics none");
+
+    let mut daemon = Daemon::start(&site);
+    let void = "[void]\n'spec/large' = 'Not in the statement.'\n";
+    site.write(
+        "mine/alpha.toml",
+        site.read("course/rubrics/alpha.toml") + void,
+    );
+    daemon.wait_for("changed for week-1");
+    site.write("mine/course.toml", with_both_weeks);
+    daemon.wait_for("the new week-2");
+    fs::rename(site.path("mine"), site.path("moved")).unwrap();
+    daemon.wait_for("no longer there");
+    drop(daemon);
+
+    let send = "sync classes --grades --apply";
+    assert_contains(&run(&site, send).expect(2).stderr, "no longer there");
+    run(&site, "rescore classes --apply").expect(2);
+    fs::rename(site.path("moved"), site.path("mine")).unwrap();
+    run(&site, send).expect(2);
+    assert_eq!(first.site().users[&11].gradebook, None);
+
+    run(&site, "rescore classes --apply").expect(0);
+    upload(&second, 11, "alpha");
+    run(&site, send).expect(0);
+    assert_eq!(first.site().users[&11].gradebook, Some(20.0));
+    run(&site, "sync classes").expect(0);
+    assert_eq!(site.grades("classes/week-2", "mark"), ["100.00"]);
+
+    // One week can have other rubrics than its folder, and their loss holds that week's grades.
+    copy(&site.path("mine"), &site.path("other"));
+    run(
+        &site,
+        "rescore classes --assignment week-1 --rubrics other --apply",
+    )
+    .expect(0);
+    let printed = run(&site, "rescore classes --apply").expect(0).stdout;
+    assert_eq!(printed.matches("/mine`").count(), 2);
+    assert_contains(&printed, "/other`\nweek-2: unchanged");
+    fs::remove_dir_all(site.path("other")).unwrap();
+    run(&site, send).expect(2);
 }

@@ -220,11 +220,9 @@ impl HostArgs {
 /// Grades the uploads of one Slurm task.
 pub(crate) fn run_task(args: &TaskArgs, common: &Common) -> Result<Exit, CliError> {
     let class = Class::open(&args.dir)?;
-    let mut course = session::course(common)?;
-    class
-        .state
-        .rubrics
-        .override_course_rubrics(&mut course, &class.dir);
+
+    // The submitting run has recorded its rubrics, and later edits must not reach a waiting task.
+    let course = class.with_recorded_rubrics(session::course(common)?);
     let catalog = Arc::new(selection::catalog(&course, &class.exercises(), common)?);
 
     // A node with another compiler or course could give other marks than the rest of the class.

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use crate::{CliError, Common, class_course, update};
 use moulinette_cohort::decisions::marking::{FileTimes, Marking};
-use moulinette_cohort::{Class, CourseLink, Materials, Update};
+use moulinette_cohort::{Class, FolderLink, Materials, Update};
 use moulinette_course::catalog::Catalog;
 use moulinette_model::advise;
 
@@ -26,6 +26,7 @@ struct CourseParts {
 pub(super) fn open(dir: &Path, common: &Common) -> Result<Opened, CliError> {
     let file_times = FileTimes::read(dir);
     let class = Class::open(dir)?;
+    Class::refuse_own_rubrics(dir)?;
 
     let (parts, warning) = choose_parts(&class, common)?;
     let marking = Marking::open(class, parts.catalog, parts.materials, file_times)?;
@@ -59,9 +60,19 @@ fn choose_parts(class: &Class, common: &Common) -> Result<(CourseParts, Option<S
         return Ok((parts, None));
     };
 
-    let warning = has_course_folder(&class.dir).then(|| {
+    // A marker may have only the class. But a missing folder of rubrics is an error for a user who
+    // has the course and the original class.
+    let course_folder = FolderLink::Course.find(&class.dir);
+    let rubrics_folder = FolderLink::Rubrics.find(&class.dir);
+    let follows_course = matches!(rubrics_folder, Ok(None));
+    if course_folder.is_ok() && !FolderLink::Rubrics.is_from_elsewhere(&class.dir)? {
+        rubrics_folder?;
+    }
+
+    let has_course_folder = matches!(course_folder, Ok(Some(_)));
+    let warning = (has_course_folder || !follows_course).then(|| {
         format!(
-            "marking with the class's own rubrics and statements, because its course cannot be \
+            "marking with the recorded rubrics and statements, because its course cannot be \
              used: {problem}"
         )
     });
@@ -73,10 +84,10 @@ fn choose_parts(class: &Class, common: &Common) -> Result<(CourseParts, Option<S
 /// Reads the catalog and the materials of `class` from `--course`, or else from the course that the
 /// class was graded with.
 fn read_course(class: &Class, common: &Common) -> Result<CourseParts, CliError> {
-    let common = class_course::recall(&[&class.dir], common)?;
-    let preview = Update::begin_preview(class.clone());
+    let common = class_course::recall(&class.dir, common)?;
+    let mut preview = Update::begin_preview(class.clone());
 
-    let (course, catalog) = update::catalog(&preview, &common)?;
+    let (course, catalog) = update::catalog(&mut preview, &common)?;
     let materials = update::collect_materials(class, &course, &catalog)?;
     Ok(CourseParts { catalog, materials })
 }
@@ -90,12 +101,4 @@ fn require_course(dir: &Path, error: &CliError) -> CliError {
         error.message(),
         advise!("rescore {} --apply", dir.display())
     ))
-}
-
-/// Returns whether the folder of the course that graded the class in `dir` exists.
-fn has_course_folder(dir: &Path) -> bool {
-    match CourseLink::read(dir) {
-        Ok(Some(link)) => link.find_course(dir).is_ok(),
-        Ok(None) | Err(_) => false,
-    }
 }

@@ -28,8 +28,8 @@ pub(super) struct CourseChange {
 
 impl CourseChange {
     pub(super) fn find(class: &Class, common: &Common) -> Result<Self, CliError> {
-        let preview = Update::begin_preview(class.clone());
-        let (course, catalog) = update::catalog(&preview, common)?;
+        let mut preview = Update::begin_preview(class.clone());
+        let (course, catalog) = update::catalog(&mut preview, common)?;
 
         // This command is the remedy for an applied course that cannot be read.
         let applied = AppliedCourse::read(class, common).unwrap_or_default();

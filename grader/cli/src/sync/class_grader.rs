@@ -1,6 +1,7 @@
-//! Grades each synced class with its applied course, and watches the course's folder for edits.
+//! Grades each synced class with its applied course, and watches the course and the rubrics.
 
 use std::cell::{Cell, RefCell};
+use std::collections::BTreeSet;
 use std::io;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
@@ -10,7 +11,7 @@ use std::time::Duration;
 use crate::applied_course::{self, AppliedCourse, GradingArgs};
 use crate::{CliError, Common, class_course, class_folder, session};
 use moulinette_cohort::class::folder;
-use moulinette_cohort::{Class, Rubrics, Settings, Upload};
+use moulinette_cohort::{Class, FolderLink, Rubrics, Settings, Upload};
 use moulinette_course::Course;
 use moulinette_course::catalog::{Catalog, read_rules};
 use moulinette_engine::grade::Grader;
@@ -113,7 +114,7 @@ impl<'a> ClassGrader<'a> {
         let course = applied_course::read_present(self.dir, self.common)?;
         self.path_crates
             .replace(course.path_crates().map(str::to_owned).collect());
-        let rules = read_rules(&course)?;
+        let rules = read_rules(&with_remembered_rubrics(&course, self.dir)?)?;
 
         let mut dirs = vec![self.dir.to_owned()];
         let mut new = Vec::new();
@@ -124,7 +125,12 @@ impl<'a> ClassGrader<'a> {
 
         let mut names = Vec::new();
         for class in dirs.iter().flat_map(|dir| Class::open(dir)) {
-            if class.state.is_synced() && !class.list_course_edits(&course).is_empty() {
+            if !class.state.is_synced() {
+                continue;
+            }
+
+            let course = with_remembered_rubrics(&course, &class.dir)?;
+            if !class.list_course_edits(&course).is_empty() {
                 names.push(folder::name_of(&class.dir));
             }
         }
@@ -132,27 +138,45 @@ impl<'a> ClassGrader<'a> {
         Ok(names)
     }
 
-    /// Returns whether a file of the course has changed since the last call.
+    /// Returns whether a rubric or a file of the course has changed since the last call.
     fn has_new_file_times(&self) -> bool {
         // This runs at every poll, so it must repeat no warning.
         let mut quiet = self.common.clone();
         quiet.quiet = true;
-        let recalled = class_course::recall(&[self.dir], &quiet).ok();
-        let digest = match recalled.and_then(|common| common.course) {
-            Some(root) => Course::digest_file_times(&root, &self.path_crates.borrow()),
-            None => blake3::hash(&[]),
-        };
+        let recalled = class_course::recall_course(self.dir, &quiet).ok();
+
+        let mut hasher = blake3::Hasher::new();
+        if let Some(root) = recalled.and_then(|common| common.course) {
+            hasher.update(Course::digest_file_times(&root, &self.path_crates.borrow()).as_bytes());
+        }
+
+        let mut dirs = class_folder::list_classes(self.dir).unwrap_or_default();
+        dirs.push(self.dir.to_owned());
+        let folders = dirs.iter().flat_map(|dir| FolderLink::Rubrics.find(dir));
+        for folder in BTreeSet::from_iter(folders.flatten()) {
+            hasher.update(Course::digest_rubric_times(&folder).as_bytes());
+        }
+
+        let digest = hasher.finalize();
         self.file_times.replace(Some(digest)) != Some(digest)
     }
 }
 
 impl Host for ClassGrader<'_> {
-    fn list_course_edits(&self, class: &Class) -> Vec<String> {
-        match applied_course::read_present(self.dir, self.common) {
-            Ok(course) if read_rules(&course).is_ok() => class.list_course_edits(&course),
-            // The log has said that the course is invalid, and that the applied course counts.
-            _ => Vec::new(),
+    fn list_course_edits(&self, class: &Class) -> Result<Vec<String>, SyncError> {
+        let folder = FolderLink::Rubrics.find(&class.dir)?;
+
+        // If the course is invalid, the log has said so, and that the applied course counts.
+        let Ok(course) = applied_course::read_present(self.dir, self.common) else {
+            return Ok(Vec::new());
+        };
+        let course = session::with_rubrics(course, folder.as_deref())
+            .map_err(|error| SyncError::Refused(error.message().to_owned()))?;
+        if read_rules(&course).is_err() {
+            return Ok(Vec::new());
         }
+
+        Ok(class.list_course_edits(&course))
     }
 
     fn watch_course(&self) -> Option<String> {
@@ -200,6 +224,13 @@ impl Host for ClassGrader<'_> {
     fn sleep(&self, duration: Duration) -> io::Result<()> {
         signals::sleep(duration)
     }
+}
+
+/// Returns `course` with the rubrics that the class or folder `dir` remembers now. A `rescore` may
+/// have replaced the `--rubrics` with which this process started.
+fn with_remembered_rubrics(course: &Course, dir: &Path) -> Result<Course, CliError> {
+    let folder = FolderLink::Rubrics.find(dir)?;
+    session::with_rubrics(course.clone(), folder.as_deref())
 }
 
 /// Optimises the judges of the exercises that have many uploads. Uploads arrive one by one, so their

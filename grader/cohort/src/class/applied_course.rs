@@ -67,15 +67,9 @@ impl Class {
 
     /// Describes each difference between `course` and the applied course that concerns this class.
     pub fn list_course_edits(&self, course: &Course) -> Vec<String> {
-        // The class's own version of a rubric replaces the course's version.
-        let mut course = course.clone();
-        self.state
-            .rubrics
-            .override_course_rubrics(&mut course, &self.dir);
-
-        let changes = state_diff::in_course(&self.state, &course);
+        let changes = state_diff::in_course(&self.state, course);
         let mut edits = Vec::from_iter(changes.iter().map(ToString::to_string));
-        if !self.has_applied_exercises_of(&course) {
+        if !self.has_applied_exercises_of(course) {
             edits.push("the files of an exercise".to_owned());
         }
 

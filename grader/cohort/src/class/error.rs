@@ -4,7 +4,7 @@ use std::io;
 use std::path::PathBuf;
 
 use crate::StudentId;
-use crate::disk::layout::{HAND_MARKS, STATE_FILE};
+use crate::disk::layout::{APPLIED_RUBRICS, HAND_MARKS, STATE_FILE};
 use moulinette_model::advise;
 
 /// An argument names a class, or a part of a class, that cannot be used.
@@ -36,10 +36,37 @@ pub enum ClassError {
     #[error("cannot use `{dir}`: {source}; give another `--output`")]
     CannotLock { dir: PathBuf, source: io::Error },
     #[error(
-        "`{dir}` was graded with the course in `{course}`, which is no longer there; give its new \
+        "`{dir}` was graded with the course in `{folder}`, which is no longer there; give its new \
          place with `--course`"
     )]
-    CourseMoved { dir: PathBuf, course: PathBuf },
+    CourseMoved { dir: PathBuf, folder: PathBuf },
+    #[error(
+        "`{dir}` takes its rubrics from `{folder}`, which is no longer there; run `{rescore}` with \
+         the new place, or with `--rubrics none` for the course's rubrics",
+        rescore = advise!("rescore {} --apply --rubrics FOLDER", dir.display())
+    )]
+    RubricsMoved { dir: PathBuf, folder: PathBuf },
+    /// `names` lists the own rubrics, as in `course.toml, ex00.toml`.
+    #[error(
+        "`{dir}` has its own version of {names}, but rubrics now come only from the course or from \
+         `--rubrics`; nothing was changed. To keep the marks, copy {names} from `{record}` to a new \
+         folder, and run `{rescore}`. If you made the class or its folder of classes with \
+         `--rubrics`, rescore that class or folder with the same option instead",
+        record = dir.join(APPLIED_RUBRICS).display(),
+        rescore = advise!("rescore {} --apply --rubrics FOLDER", dir.display())
+    )]
+    OwnRubrics { dir: PathBuf, names: String },
+    #[error(
+        "state {number} has its own version of {names}, but rubrics now come only from the course \
+         or from `--rubrics`; give `--rubrics` a folder with {names}, or choose another state"
+    )]
+    StateWithOwnRubrics { number: u32, names: String },
+    #[error(
+        "`{path}` was edited, but is only a record; nothing was changed. Move the file to the \
+         folder that the class takes its rubrics from, or to a folder that you give with \
+         `--rubrics`. To drop the edit, delete the file"
+    )]
+    EditedRecord { path: PathBuf },
     #[error(
         "the class has no state {number}; `{command}` lists them",
         command = advise!("history {}", dir.display())

@@ -3,11 +3,17 @@
 use std::io;
 use std::path::{Path, PathBuf};
 
-use crate::disk::layout::{HISTORY, STATE_FILE};
+use crate::disk::layout::{APPLIED_RUBRICS, HISTORY, STATE_FILE};
 
 /// Returns whether `dir` is a class directory, which may be damaged.
 pub fn is_class(dir: &Path) -> bool {
     dir.join(STATE_FILE).exists() || dir.join(HISTORY).join("0001.json").exists()
+}
+
+/// Returns whether `path` is the folder `applied-rubrics/` of a class.
+pub fn is_record_of_rubrics(path: &Path) -> bool {
+    let path = path.canonicalize().unwrap_or_default();
+    path.ends_with(APPLIED_RUBRICS) && path.parent().is_some_and(is_class)
 }
 
 /// Returns the class directories in `folder`, with `week-2` before `week-10`. The list is empty if

@@ -9,6 +9,7 @@ use std::path::Path;
 
 use serde::{Deserialize, Serialize};
 
+use super::ClassError;
 use crate::disk::layout::APPLIED_RUBRICS;
 use crate::disk::storage::{self, Format, Remedy};
 use crate::{Class, CohortError};
@@ -103,20 +104,22 @@ impl Materials {
         storage::write(&path, &json)
     }
 
-    /// Returns a catalog that scores the results of `class` with the class's own copies of the
-    /// rubrics, including the edits in `applied-rubrics/`.
+    /// Returns a catalog that scores the results of `class` with the recorded rubrics.
     ///
     /// # Errors
     ///
-    /// Fails if an edited rubric is invalid or cannot be read.
+    /// Fails if a file in `applied-rubrics/` was edited, or if a recorded rubric is invalid.
     pub fn catalog(&self, class: &Class) -> Result<Catalog, CohortError> {
-        let mut edited = BTreeMap::from_iter(class.edited_rubrics()?);
+        if let Some((name, _)) = class.edited_rubrics()?.first() {
+            let path = class.dir.join(APPLIED_RUBRICS).join(name);
+            return Err(ClassError::EditedRecord { path }.into());
+        }
 
         let mut rubrics = Vec::new();
         for (name, applied) in class.state.rubrics.files() {
             rubrics.push(RubricFile {
                 name: name.to_owned(),
-                text: edited.remove(name).unwrap_or_else(|| applied.to_owned()),
+                text: applied.to_owned(),
                 source: class.dir.join(APPLIED_RUBRICS).join(name),
             });
         }

@@ -1,8 +1,7 @@
-//! The rubrics that a class remembers.
+//! The record of the rubrics that a class's marks were computed with.
 //!
-//! A rubric file that differs from the course's file is the class's *own* file, and stays in force
-//! until the instructor replaces it. The other files follow the course. The texts of both kinds are
-//! stored, so that every change is noticed.
+//! Rubrics come from the course or from the folder of `--rubrics`. A class stores their texts, so
+//! that every change is noticed, and shows the texts in `applied-rubrics/`.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -29,8 +28,8 @@ pub struct Rubrics(BTreeMap<String, File>);
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 struct File {
     text: String,
-    /// If the class has its own version of this file, the digest of the course's file at the time
-    /// when the class replaced it. `None` if the class uses the course's file.
+    /// Set by moulinette 2 and 3 if the text was the class's *own* version, which replaced the
+    /// course's file. Such a class is refused until `--rubrics` supplies the file.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     replaces: Option<String>,
     /// For `course.toml`, the class's assignment and its due date in Moodle, which completes the text.
@@ -61,13 +60,12 @@ impl Rubrics {
             let Some(text) = course.text(&format!("rubrics/{name}")) else {
                 continue;
             };
-            let replaces = self.replaced_digest(&name, &text, &course.original_rubric(&name));
             let moodle_due = self.0.get(&name).and_then(|file| file.moodle_due.clone());
             files.insert(
                 name,
                 File {
                     text: text.into_owned(),
-                    replaces,
+                    replaces: None,
                     moodle_due,
                 },
             );
@@ -75,22 +73,10 @@ impl Rubrics {
         Self(files)
     }
 
-    /// Returns the value of [`File::replaces`] for the rubric file `name`: the digest of the
-    /// course's text that the class's own text overrides. `text` is the class's new text, and
-    /// `original` is the text in the course. Returns `None` if the two are equal.
-    fn replaced_digest(&self, name: &str, text: &str, original: &str) -> Option<String> {
-        if text == original {
-            return None;
-        }
-
-        // An unchanged file keeps its old digest, so that a later edit of the course is noticed.
-        if let Some(earlier) = self.0.get(name)
-            && earlier.text == text
-            && let Some(digest) = &earlier.replaces
-        {
-            return Some(digest.clone());
-        }
-        Some(storage::digest(original.as_bytes()))
+    /// Returns the names of the files that an earlier version kept as the class's own.
+    pub(crate) fn list_own(&self) -> Vec<&str> {
+        let own = self.0.iter().filter(|(_, file)| file.replaces.is_some());
+        own.map(|(name, _)| name.as_str()).collect()
     }
 
     /// Returns the names and texts of all files.
@@ -135,42 +121,15 @@ impl Rubrics {
         found.cloned()
     }
 
-    /// Puts the class's own rubric files, which differ from the course's files, into `course`. A
-    /// file that `course` has already replaced, for example from `--rubrics`, is left as it is.
-    /// `dir` is the class directory.
-    pub fn override_course_rubrics(&self, course: &mut Course, dir: &Path) {
-        course.moodle_due = self.moodle_due();
-        for (name, file) in &self.0 {
-            if file.replaces.is_some() {
-                course.offer_rubric(name, &file.text, dir.join(APPLIED_RUBRICS).join(name));
-            }
-        }
-    }
-
-    /// Puts the class's stored copies of all rubric files into `course`. These are the files that
-    /// the marks were computed with. Unlike [`Self::override_course_rubrics`], this also overrides
-    /// later edits of the course's files. `dir` is the class directory.
-    pub fn apply_all(&self, course: &mut Course, dir: &Path) {
+    /// Puts the recorded texts into `course`, in place of its rubrics. `dir` is the class directory.
+    pub(crate) fn apply_all(&self, course: &mut Course, dir: &Path) {
         course.moodle_due = self.moodle_due();
         for (name, text) in self.files() {
-            if course.original_rubric(name) != text {
-                course.offer_rubric(name, text, dir.join(APPLIED_RUBRICS).join(name));
+            let present = course.text(&format!("rubrics/{name}")).unwrap_or_default();
+            if present != text {
+                course.replace_rubric(name, text, dir.join(APPLIED_RUBRICS).join(name));
             }
         }
-    }
-
-    /// Returns the names of the rubric files that the class has replaced, and whose original in
-    /// `course` has been edited since. Those edits have no effect on the class.
-    pub(crate) fn outdated(&self, course: &Course) -> Vec<&str> {
-        let mut names = Vec::new();
-        for (name, file) in &self.0 {
-            if let Some(replaced) = &file.replaces
-                && *replaced != storage::digest(course.original_rubric(name).as_bytes())
-            {
-                names.push(name.as_str());
-            }
-        }
-        names
     }
 
     /// Returns the names and texts of the files in `applied-rubrics/` that the instructor has

@@ -1,4 +1,5 @@
-//! Refuses the classes of moulinette 1, whose marks follow other rules.
+//! Refuses the classes of moulinette 1, whose marks follow other rules, and the classes that
+//! depend on a removed feature.
 
 use std::path::Path;
 
@@ -37,5 +38,25 @@ impl Class {
             return Err(ClassError::ClassOfVersion1 { dir }.into());
         }
         Ok(())
+    }
+
+    /// Fails if `dir` holds a class to which moulinette 2 or 3 gave its own version of a rubric.
+    /// Nothing is written. A class that cannot be opened passes.
+    ///
+    /// [`Self::open`] accepts such a class, because an update with `--rubrics` can take it over.
+    pub fn refuse_own_rubrics(dir: &Path) -> Result<(), CohortError> {
+        let Ok(class) = Self::open(dir) else {
+            return Ok(());
+        };
+
+        let names = class.state.rubrics.list_own().join(", ");
+        if names.is_empty() {
+            return Ok(());
+        }
+        Err(ClassError::OwnRubrics {
+            dir: class.dir,
+            names,
+        }
+        .into())
     }
 }

@@ -15,7 +15,7 @@ pub(crate) const HAND_MARKS: &str = "hand-marks.csv";
 pub(crate) const MARKS: &str = "marks";
 /// The list of the outputs that moulinette wrote.
 pub(crate) const LEDGER: &str = ".outputs.json";
-/// The folder with a copy of the rubrics, which the instructor may edit.
+/// The folder with a record of the rubrics that the marks were computed with.
 pub(crate) const APPLIED_RUBRICS: &str = "applied-rubrics";
 
 /// Returns the path of the state with this `number` in the history of the class in `dir`.

@@ -11,7 +11,7 @@ use tempfile::TempDir;
 use super::model::{Command, Handed, Marks, Policy, STUDENTS};
 use super::{OPERATIONS_LEFT, OWN_FILE};
 use crate::class::history;
-use crate::{Author, Class, CohortError, Completion, Download, Found, Record, Roster};
+use crate::{Author, Class, CohortError, Completion, Download, FolderLink, Found, Record, Roster};
 use crate::{Settings, Update, Upload};
 use moulinette_course::Course;
 use moulinette_course::catalog::{Catalog, Package};
@@ -222,16 +222,17 @@ impl Fixture {
 }
 
 fn prepare(update: &mut Update, command: &Command) -> Result<Arc<Catalog>, CohortError> {
-    let mut course = COURSE.clone();
-    if let Some(text) = &command.course {
-        course.offer_rubric("course.toml", text, Path::new("edited").join("course.toml"));
-    }
-    if let Some(policy) = command.policy {
-        for (name, text) in rubric_files(policy) {
-            course.offer_rubric(name, &text, Path::new("edited").join(name));
-        }
-    }
+    let dir = &update.class.dir;
+    let folder = match command.policy {
+        Some(Policy::COURSE) => None,
+        Some(policy) => Some(write_rubrics(dir, policy)),
+        None => FolderLink::Rubrics.find(dir)?,
+    };
 
+    let mut course = COURSE.clone();
+    if let Some(folder) = &folder {
+        course = course.with_rubrics(folder).unwrap();
+    }
     let course = update.apply_rubrics(course)?;
     let mut catalog = read_catalog(&course);
     if let Some(name) = command.assignment {
@@ -249,7 +250,18 @@ fn prepare(update: &mut Update, command: &Command) -> Result<Arc<Catalog>, Cohor
         .enrol(remove.as_slice(), reinstate.as_slice())?;
 
     update.prepare(&course, &catalog)?;
+    update.remember_folder(FolderLink::Rubrics, folder.as_deref())?;
     Ok(catalog)
+}
+
+/// Writes the rubrics of `policy` into a folder of their own beside `class`, and returns the folder.
+fn write_rubrics(class: &Path, policy: Policy) -> PathBuf {
+    let folder = class.with_file_name(format!("{policy:?}"));
+    fs::create_dir_all(&folder).unwrap();
+    for (name, text) in rubric_files(policy) {
+        fs::write(folder.join(name), text).unwrap();
+    }
+    folder
 }
 
 /// Gives the class the settings, the download and the roster of a `cohort` command.

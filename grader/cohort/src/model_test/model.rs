@@ -44,10 +44,8 @@ pub struct Command {
     pub has_roster: bool,
     /// The text of a roster, in place of the one that `handed` implies.
     pub roster: Option<String>,
-    /// The rubrics of `--rubrics`.
+    /// The rubrics of `--rubrics`. [`Policy::COURSE`] stands for `--rubrics none`.
     pub policy: Option<Policy>,
-    /// The text of `course.toml`, in place of the one that `policy` implies.
-    pub course: Option<String>,
     pub assignment: Option<&'static str>,
     /// A student, and the verdicts that come out differently this time.
     pub regrade: Option<(&'static str, u8)>,
@@ -95,6 +93,8 @@ pub struct Model {
     pub state: State,
     /// The instructor's file, which the next command applies.
     pub file: Decisions,
+    /// The rubrics that the class remembers, which a restore leaves alone.
+    pub rubrics: Policy,
     /// The recorded marks.
     pub marks: Marks,
     pub history: BTreeMap<u32, (State, Marks)>,
@@ -177,6 +177,7 @@ impl Model {
                 attempts: BTreeMap::new(),
             },
             file: Decisions::default(),
+            rubrics: Policy::COURSE,
             marks: Marks::new(),
             history: BTreeMap::new(),
             is_unfinished: false,
@@ -241,7 +242,8 @@ impl Model {
 
     /// Applies any command but a restore. Returns `None` if it must be refused.
     fn change(&mut self, command: &Command) -> Option<()> {
-        self.state.policy = command.policy.unwrap_or(self.state.policy);
+        self.rubrics = command.policy.unwrap_or(self.rubrics);
+        self.state.policy = self.rubrics;
 
         for (&id, &adjustment) in &self.file.adjustments {
             if self.adjusted.contains_key(&(id, adjustment)) {

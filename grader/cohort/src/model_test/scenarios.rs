@@ -259,28 +259,51 @@ fn a_manual_mark_that_meets_a_newer_upload_is_reported() {
 }
 
 #[test]
-fn edits_to_outputs_are_applied_or_kept() {
+fn edits_to_outputs_are_kept() {
     let fixture = Fixture::new();
     fixture.succeed(&cohort(&[("ada", POOR)], ""));
     let edited = ["grades.csv", "reports/ada.html", "reports/bob.html"];
     for file in edited {
         fixture.write(&format!("class/{file}"), "Mine");
     }
-    let rubric = fixture.read("class/applied-rubrics/ex.toml");
-    fixture.write(
-        "class/applied-rubrics/ex.toml",
-        &rubric.replace("= 40", "= 30").replace("= 60", "= 70"),
-    );
-    fixture.succeed(&Command {
-        policy: None,
-        ..cohort(&[("bob", GOOD)], "")
-    });
-    assert_eq!(fixture.grades(), ["ada 30.00", "bob 100.00"]);
+    fixture.succeed(&cohort(&[("bob", GOOD)], ""));
+    assert_eq!(fixture.grades(), ["ada 40.00", "bob 100.00"]);
     assert_eq!(
         edited.map(|file| fixture.read(&format!("class/kept/1/{file}"))),
         ["Mine"; 3]
     );
-    assert!(!fixture.path("class/kept/1/applied-rubrics").exists());
+}
+
+#[test]
+fn an_edited_record_is_refused_until_the_real_rubric_has_the_edit() {
+    let fixture = Fixture::new();
+    fixture.succeed(&cohort(&[("ada", POOR)], ""));
+    let record = "class/applied-rubrics/ex.toml";
+    let edited = fixture
+        .read(record)
+        .replace("= 40", "= 30")
+        .replace("= 60", "= 70");
+    fixture.write(record, &edited);
+
+    let confirmed = Command {
+        confirm: true,
+        ..Command::named("rescore")
+    };
+    let restore = Command {
+        restore: Some(1),
+        ..Command::named("history")
+    };
+    for command in [cohort(&[("bob", GOOD)], ""), confirmed, restore] {
+        assert!(fixture.fail(&command).contains("only a record"));
+        assert_eq!(fixture.read(record), edited);
+    }
+
+    fixture.succeed(&Command {
+        policy: Some(Policy { points: 30, ..DUE }),
+        ..Command::named("rescore")
+    });
+    assert_eq!(fixture.grades(), ["ada 30.00"]);
+    assert!(!fixture.path("class/kept").exists());
 }
 
 #[test]

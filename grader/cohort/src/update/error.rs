@@ -77,7 +77,7 @@ fn point_to_rubrics(applied_rubrics: &Option<PathBuf>) -> String {
         return String::new();
     };
     format!(
-        " The rubrics in force are in `{}`. Another assignment needs another `--output`.",
+        " The rubrics in force are recorded in `{}`. Another assignment needs another `--output`.",
         folder.display()
     )
 }

@@ -4,13 +4,13 @@
 use super::Update;
 use super::announce;
 use super::error::{Unconfirmed, UpdateError};
+use crate::CohortError;
 use crate::class::setting_change::Change;
 use crate::class::{renumbering, state_diff};
 use crate::decisions::adjustments;
 use crate::decisions::hand_sheet::HandSheet;
 use crate::decisions::marking;
 use crate::disk::layout::APPLIED_RUBRICS;
-use crate::{Attention, CohortError, Concern};
 use moulinette_course::Course;
 use moulinette_course::catalog::Catalog;
 
@@ -138,19 +138,11 @@ impl Update {
         Ok(())
     }
 
-    /// Stores the rubrics of `course` in the class. Adds a note for each file that was edited in
-    /// the course to no effect, because the class has its own copy of the file.
+    /// Stores the rubrics of `course` in the class.
     fn take_over_rubrics(&mut self, course: &Course) {
         let exercises = self.class.exercises();
         let rubrics = &mut self.class.state.rubrics;
         *rubrics = rubrics.succeed(course, &exercises);
-
-        for name in rubrics.outdated(course) {
-            let text = format!(
-                "the course's {name} has changed, but the class keeps its own; `--rubrics` replaces it"
-            );
-            self.notes.push(Attention::new(Concern::Ignored, text));
-        }
     }
 
     /// Compares the class's new settings with those that are saved in `class.json`.

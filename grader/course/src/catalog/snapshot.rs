@@ -77,7 +77,7 @@ impl Snapshot {
             course.insert(format!("exercises/{id}/exercise.toml"), String::new());
         }
         for file in rubrics {
-            course.offer_rubric(&file.name, &file.text, file.source);
+            course.replace_rubric(&file.name, &file.text, file.source);
         }
 
         let mut rules = read_rules(&course)?;

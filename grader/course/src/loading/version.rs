@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use walkdir::WalkDir;
+use walkdir::{DirEntry, WalkDir};
 
 use crate::Tree;
 use crate::config::lint_tools;
@@ -74,17 +74,30 @@ impl Course {
             let walk = WalkDir::new(root.join(part)).follow_links(true).into_iter();
             let entries = walk.filter_entry(|it| it.depth() == 0 || !is_ignored(it.path()));
             for entry in entries.flatten().filter(|it| it.file_type().is_file()) {
-                let metadata = entry.metadata().ok();
-                let stamp = format!("{:?}", metadata.map(|it| (it.len(), it.modified())));
-                hash_file(
-                    &mut hasher,
-                    &entry.path().to_string_lossy(),
-                    stamp.as_bytes(),
-                );
+                hash_size_and_time(&mut hasher, &entry);
             }
         }
         hasher.finalize()
     }
+
+    /// Like [`Self::digest_file_times`], for the TOML files in the `folder` of `--rubrics`.
+    pub fn digest_rubric_times(folder: &Path) -> blake3::Hash {
+        let walk = WalkDir::new(folder).follow_links(true).max_depth(1);
+
+        let mut hasher = blake3::Hasher::new();
+        for entry in walk.into_iter().flatten() {
+            if entry.path().extension().is_some_and(|it| it == "toml") {
+                hash_size_and_time(&mut hasher, &entry);
+            }
+        }
+        hasher.finalize()
+    }
+}
+
+fn hash_size_and_time(hasher: &mut blake3::Hasher, entry: &DirEntry) {
+    let metadata = entry.metadata().ok();
+    let stamp = format!("{:?}", metadata.map(|it| (it.len(), it.modified())));
+    hash_file(hasher, &entry.path().to_string_lossy(), stamp.as_bytes());
 }
 
 fn take_field(bytes: &mut &[u8]) -> Option<Vec<u8>> {

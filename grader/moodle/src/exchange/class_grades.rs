@@ -58,7 +58,7 @@ impl Exchange<'_> {
     /// rubrics.
     fn require_applied_edits(&self, class: &Class) -> Result<(), SyncError> {
         // An edit of the course may be half made, so the advice must not skip its preview.
-        if let Some(setting) = self.host.list_course_edits(class).first() {
+        if let Some(setting) = self.host.list_course_edits(class)?.first() {
             let preview = advise!("rescore {}", self.dir.display());
             return Err(SyncError::Refused(format!(
                 "the marks do not reflect your edit of the course ({setting}); preview the edit \

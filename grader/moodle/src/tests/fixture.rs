@@ -381,8 +381,8 @@ impl Fixture {
 }
 
 impl Host for RefCell<&mut Stub<'_>> {
-    fn list_course_edits(&self, class: &Class) -> Vec<String> {
-        class.list_course_edits(&self.borrow().fixture.course.borrow())
+    fn list_course_edits(&self, class: &Class) -> Result<Vec<String>, SyncError> {
+        Ok(class.list_course_edits(&self.borrow().fixture.course.borrow()))
     }
 
     fn watch_course(&self) -> Option<String> {

@@ -79,17 +79,12 @@ fn stale_rubrics_need_confirmation() {
         .expect(0);
     assert_eq!(site.grades("out", "mark"), ["70.00"]);
 
-    // A folder with one rubric leaves the due date alone. A fresh export would drop it.
+    // A folder without `course.toml` would drop the due date, and so would a fresh export.
     site.write(
         "one/ex26.toml",
         include_str!("../../../../rubrics/ex26.toml"),
     );
-    assert!(
-        site.run("cohort in -o out --rubrics one")
-            .expect(0)
-            .stdout
-            .contains("Changed: 0 of 1")
-    );
+    site.run("cohort in -o out --rubrics one").expect(2);
     site.run("rubric export fresh ex26").expect(0);
     let stderr = site
         .run("rescore out --rubrics fresh --apply")

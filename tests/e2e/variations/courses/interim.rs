@@ -124,12 +124,11 @@ fn only_the_final_report_has_private_results() {
     assert_contains(&withheld, "any_double");
     assert!(!withheld.contains("numbers_are_halved") && !withheld.contains(LEAK));
 
-    edit_class(
-        &example,
-        "applied-rubrics/course.toml",
-        "after-due",
-        "immediate",
-    );
+    let rules = RULES.replace("after-due", "immediate");
+    example.write("edited", &[("course.toml", &rules)]);
+    example
+        .run("rescore class --rubrics edited --apply")
+        .expect(0);
     sync(&example, &moodle, &[]);
     let interim = read_report(&moodle, 11);
     assert_contains(&interim, "numbers_are_halved");

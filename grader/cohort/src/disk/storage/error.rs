@@ -55,6 +55,9 @@ pub enum Remedy {
     /// Give `--course`, because the file that says where the course is cannot be used.
     #[display("give `--course`")]
     GiveCourse,
+    /// Give `--rubrics`, because the file that says where the rubrics are cannot be used.
+    #[display("give `--rubrics` to `rescore --apply`")]
+    GiveRubrics,
     /// Delete the file in which `sync` remembers its assignment, because the file is unusable.
     #[display("delete it, and give `--moodle` again")]
     GiveAddress,

@@ -1,0 +1,79 @@
+//! Settles the rubrics of an update, and refuses an update that would lose an edit of a rubric.
+
+use super::Update;
+use crate::class::{ClassError, state_diff};
+use crate::disk::layout::APPLIED_RUBRICS;
+use crate::{CohortError, Concern};
+use moulinette_course::Course;
+
+impl Update {
+    /// Returns `course` as it scores the class: with Moodle's due date, and with the rubrics of a
+    /// state that is being restored. `course` must already have the files of `--rubrics`.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the class holds a version of a rubric that the update would pass over: an edit in
+    /// `applied-rubrics/`, or an own rubric from moulinette 3.
+    pub fn apply_rubrics(&mut self, mut course: Course) -> Result<Course, CohortError> {
+        self.require_files_for_own_rubrics(&course)?;
+        self.refuse_edited_record(&course)?;
+
+        course.moodle_due = self.class.state.rubrics.moodle_due();
+        if self.is_restoring() {
+            self.note_unrestored_rubrics(&course);
+            self.class
+                .state
+                .rubrics
+                .apply_all(&mut course, &self.class.dir);
+        }
+        Ok(course)
+    }
+
+    /// Fails unless `--rubrics` has given `course` a file for each of the class's own rubrics. With
+    /// these files, moulinette 3 would have used the same rubrics.
+    fn require_files_for_own_rubrics(&self, course: &Course) -> Result<(), ClassError> {
+        let own = self.class.state.rubrics.list_own();
+        if own.iter().all(|name| course.has_replaced_rubric(name)) {
+            return Ok(());
+        }
+
+        let dir = self.class.dir.clone();
+        let names = own.join(", ");
+        match self.restored {
+            Some(number) => Err(ClassError::StateWithOwnRubrics { number, names }),
+            None => Err(ClassError::OwnRubrics { dir, names }),
+        }
+    }
+
+    /// Fails if a file in `applied-rubrics/` was edited, unless `course` has the same text.
+    fn refuse_edited_record(&self, course: &Course) -> Result<(), CohortError> {
+        let Some(saved) = &self.saved_state else {
+            return Ok(());
+        };
+
+        for (name, edited) in saved.rubrics.read_edits(&self.class.dir)? {
+            let present = course.text(&format!("rubrics/{name}")).unwrap_or_default();
+            if present != edited {
+                let path = self.class.dir.join(APPLIED_RUBRICS).join(name);
+                return Err(ClassError::EditedRecord { path }.into());
+            }
+        }
+        Ok(())
+    }
+
+    /// Adds a note for each rubric of `course` whose settings differ from the restored state.
+    fn note_unrestored_rubrics(&mut self, course: &Course) {
+        let changes = state_diff::in_course(&self.class.state, course);
+        let mut names = Vec::from_iter(changes.into_iter().map(|change| change.source));
+        names.dedup();
+
+        for name in names {
+            let text = format!(
+                "the next run reads `{}`, which was not restored; the restored text is in `{}`",
+                course.label(&format!("rubrics/{name}")),
+                self.class.dir.join(APPLIED_RUBRICS).join(&name).display()
+            );
+            self.note(Concern::Ignored, text);
+        }
+    }
+}
