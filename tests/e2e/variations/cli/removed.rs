@@ -6,6 +6,11 @@ use crate::support::{assert_contains, run, scratch};
 fn a_removed_command_or_option_names_its_replacement() {
     let folder = scratch();
     for (arguments, name, advice) in [
+        ("term class --output term", "moulinette term", "LMS"),
+        ("help term", "moulinette term", "LMS"),
+        ("--course c merge a b", "moulinette merge", "--tasks"),
+        ("cohort in --partition 1/2", "--partition", "--tasks"),
+        ("cohort in --engine slurm --tasks 2", "--engine", "--tasks"),
         ("diff old new", "moulinette diff", "--baseline"),
         ("diff --help", "moulinette diff", "--baseline"),
         ("policy", "moulinette policy", "show --policy"),
