@@ -225,21 +225,23 @@ class Marking(PageTest):
         expect(kim.locator(".given")).to_contain_text("You overruled by lee")
         self.assertNotEqual(self.rescore()["ada"], "")
 
-    def test_sheet_is_shown_and_overruled_like_a_marker(self):
-        sheet = "id,stock/design,stock/design comment\nada,9,From the **sheet**\n"
-        (self.folder / "hand-marks.csv").write_text(sheet)
+    def test_full_points_keep_the_points_of_another_marker(self):
+        lee = self.open(self.serve("lee"))
+        self.comment(lee, LOOKUP, "From **Lee**")
+        self.give(lee, 9)
+
         page = self.open(self.serve())
-        expect(page.locator(".comment")).to_contain_text("hand-marks.csv")
-        expect(page.locator(".comment .prose strong")).to_have_text("sheet")
+        self.go_to(page, "Ada")
+        expect(page.locator(".comment .prose strong")).to_have_text("Lee")
         expect(self.scores(page).first).to_have_text("9")
 
         # The page opens at the first criterion without points, which is the other one.
         self.press(page, "t", "f")
-        expect(page.locator("#toast")).to_contain_text("keeps the points from hand-marks.csv")
+        expect(page.locator("#toast")).to_contain_text("keeps the points from lee")
         self.press(page, "t")
         self.give(page, 12)
         page.click("button:text('Keep mine')")
-        expect(page.locator(".given")).to_contain_text("hand-marks.csv overruled by you")
+        expect(page.locator(".given")).to_contain_text("lee overruled by you")
         expect(self.scores(page).first).to_have_text("12")
 
     def test_killed_server_loses_nothing(self):

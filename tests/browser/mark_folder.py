@@ -1,5 +1,6 @@
 """Marks a folder of classes with one link, behind the manual's reverse proxy. Run by `.ci/browser`."""
 
+import json
 import os
 import re
 import shutil
@@ -49,7 +50,10 @@ class Folder(mark.PageTest):
         self.screenshot(page, "week")
         self.assertEqual([(week / "marks/kim").exists() for week in (first, second)], [False, True])
 
-        (second / "hand-marks.csv").write_text("id,stock/design\nada,9\n")
+        entry = json.loads((second / "marks/kim/students/ada.jsonl").read_text().splitlines()[0])
+        rival = second / "marks/lee/students/ada.jsonl"
+        rival.parent.mkdir(parents=True)
+        rival.write_text(json.dumps({**entry, "marker": "lee", "start": 9}) + "\n")
         page.click("#all-classes")
         expect(page.locator("#classes th")).to_have_text(["week-1", "week-2", "week-10"])
         rows = page.locator("#classes tr")

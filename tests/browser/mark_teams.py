@@ -26,18 +26,6 @@ class TwoExercises(mark.PageTest):
         self.screenshot(page, "missing")
         self.assertEqual(float(self.rescore()["ada"]), 50)
 
-    def test_row_of_a_team_member_is_shown_and_disputed(self):
-        sheet = "id,stock/design,stock/design comment\ncleo,9,Did **less**\n"
-        (self.folder / "hand-marks.csv").write_text(sheet)
-        page = self.open_team(self.serve())
-        self.press(page, "t")
-        self.give(page, 5)
-
-        expect(page.locator(".given.disputed")).to_contain_text("hand-marks.csv for Cleo Example9")
-        expect(page.locator(".comment .prose strong")).to_have_text("less")
-        self.screenshot(page, "team", scheme="dark")
-        expect(self.open(self.serve("lee")).locator("#progress-text")).to_contain_text("1 disputed")
-
     def test_comment_is_undisclosed_while_an_undisclosed_criterion_is_outlined(self):
         page = self.open(self.serve())
         self.press(page, "f")

@@ -14,7 +14,7 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
 use super::{ClassState, CohortError, Upload};
-use crate::disk::layout::{ADJUSTMENTS, APPLIED_RUBRICS, HAND_MARKS, HISTORY, MARKS, STATE_FILE};
+use crate::disk::layout::{ADJUSTMENTS, APPLIED_RUBRICS, HISTORY, MARKS, STATE_FILE};
 use crate::disk::storage::{self, Format, Remedy, StorageError};
 use marker_files::MarkerFiles;
 use moulinette_engine::grade::Grading;
@@ -138,7 +138,7 @@ impl Class {
             return Ok(None);
         }
 
-        Self::refuse_version_1(dir)?;
+        Self::refuse_unsupported(dir)?;
         let Some(state) = read_state(&path, remedy)? else {
             return Ok(None);
         };
@@ -150,7 +150,7 @@ impl Class {
     /// If another process holds the lock, calls `on_wait` once and waits.
     pub(super) fn lock(dir: &Path, on_wait: impl FnOnce()) -> Result<File, CohortError> {
         refuse_foreign_directory(dir)?;
-        Self::refuse_version_1(dir)?;
+        Self::refuse_unsupported(dir)?;
         lock_file(dir, LOCK, on_wait)
     }
 
@@ -175,12 +175,6 @@ impl Class {
         let adjustments = storage::read(&self.dir.join(ADJUSTMENTS))?.unwrap_or_default();
         if adjustments != self.state.adjustments.as_bytes() {
             files.push(ADJUSTMENTS.to_owned());
-        }
-
-        // A missing `hand-marks.csv` is no edit, because the class then keeps its stored sheet.
-        let sheet = storage::read(&self.dir.join(HAND_MARKS))?;
-        if sheet.is_some_and(|sheet| sheet != self.state.hand_marks.as_bytes()) {
-            files.push(HAND_MARKS.to_owned());
         }
 
         if MarkerFiles::read(&self.dir)? != self.state.marks_files {

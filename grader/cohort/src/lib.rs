@@ -93,9 +93,6 @@ pub enum CohortError {
     /// `adjustments.toml` is invalid.
     #[error(transparent)]
     Adjustments(#[from] decisions::adjustments::AdjustmentsError),
-    /// `hand-marks.csv` is invalid.
-    #[error(transparent)]
-    HandMarks(#[from] decisions::hand_sheet::InvalidSheet),
     /// A marker's request is invalid.
     #[error(transparent)]
     Marking(#[from] decisions::marking::RequestError),

@@ -13,9 +13,9 @@ use crate::class::setting_change::Change;
 use crate::disk::layout::STATE_FILE;
 
 mod announce;
+mod decisions;
 mod error;
 mod finish;
-mod hand_marks;
 mod prepare;
 mod restore;
 mod rubrics;

@@ -78,7 +78,7 @@ impl Search {
         }
 
         for member in keys.members(key)? {
-            let marks = marking.marks(&member.id)?;
+            let marks = marking.marks(member)?;
             if !marks.earlier.is_empty() {
                 return Ok(true);
             }

@@ -21,14 +21,7 @@ const ALIAS_DIGITS: usize = 6;
 /// without their names. Every marker's server gives a student the same key.
 pub(crate) struct Keys {
     keys_by_id: HashMap<String, String>,
-    members_by_key: HashMap<String, Vec<Member>>,
-}
-
-/// A student who works alone, or one member of a team.
-pub(crate) struct Member {
-    pub(crate) id: String,
-    /// The student's name, or `None` if names are hidden.
-    pub(crate) name: Option<String>,
+    members_by_key: HashMap<String, Vec<String>>,
 }
 
 /// A student or a team in the page's list.
@@ -44,17 +37,17 @@ pub(crate) struct Entry {
 }
 
 impl Keys {
-    pub(crate) fn new(overview: &[Progress], hides_names: bool) -> Self {
+    pub(crate) fn new(overview: &[Progress]) -> Self {
         let mut keys_by_id = HashMap::new();
-        let mut members_by_key: HashMap<String, Vec<Member>> = HashMap::new();
+        let mut members_by_key: HashMap<String, Vec<String>> = HashMap::new();
         for progress in overview {
             let id = progress.student.to_string();
             let key = key_of(progress);
 
-            members_by_key.entry(key.clone()).or_default().push(Member {
-                id: id.clone(),
-                name: (!hides_names).then(|| escape::line(&progress.name)),
-            });
+            members_by_key
+                .entry(key.clone())
+                .or_default()
+                .push(id.clone());
             keys_by_id.insert(id, key);
         }
         Self {
@@ -63,8 +56,8 @@ impl Keys {
         }
     }
 
-    /// Returns the students who have `key`: one student, or the members of a team.
-    pub(crate) fn members(&self, key: &str) -> Result<&[Member], CohortError> {
+    /// Returns the IDs of the students who have `key`: one student, or the members of a team.
+    pub(crate) fn members(&self, key: &str) -> Result<&[String], CohortError> {
         let members = self.members_by_key.get(key).map(Vec::as_slice);
         members.ok_or(RequestError::UnknownStudentKey.into())
     }
@@ -79,14 +72,14 @@ impl Keys {
     /// Returns the ID of the student who has `key`. For a team, returns the ID of the first member,
     /// who stands for all members because they share their work and their hand marks.
     pub(crate) fn id(&self, key: &str) -> Result<&str, CohortError> {
-        Ok(&self.members(key)?[0].id)
+        Ok(&self.members(key)?[0])
     }
 
     /// Returns the key of the student `id`. Returns `None` for each member of a team but the first,
     /// so that a team is listed once.
     pub(crate) fn key(&self, id: &str) -> Option<&str> {
         let key = self.keys_by_id.get(id)?;
-        (self.members_by_key[key][0].id == id).then_some(key.as_str())
+        (self.members_by_key[key][0] == id).then_some(key.as_str())
     }
 }
 
@@ -129,8 +122,8 @@ pub(crate) fn list(overview: Vec<Progress>, hides_names: bool) -> Vec<Entry> {
     entries
 }
 
-/// Returns a team's marking stage for each criterion, by name. The `members` may differ, since each
-/// can have a row in the sheet. The team then gets the stage that needs the most attention.
+/// Returns a team's marking stage for each criterion, by name. If the `members` differ, the team
+/// gets the stage that needs the most attention.
 fn combine_stages(members: &[Progress]) -> BTreeMap<String, Stage> {
     let mut stages = BTreeMap::new();
     for (name, &stage) in members.iter().flat_map(|member| &member.criteria) {

@@ -168,7 +168,7 @@ impl Session {
         Ok(Self {
             dir: fs_err::canonicalize(&marking.class().dir)?,
             open,
-            current: Mutex::new(Arc::new(OpenClass::new(marking, &options)?)),
+            current: Mutex::new(Arc::new(OpenClass::new(marking)?)),
             options,
         })
     }
@@ -278,7 +278,7 @@ impl Session {
     fn refresh(&self) -> Result<Arc<OpenClass>, OpenError> {
         let mut current = self.current.lock().unwrap_or_else(PoisonError::into_inner);
         if current.marking.is_outdated() {
-            let class = OpenClass::new((self.open)(&self.dir)?, &self.options)?;
+            let class = OpenClass::new((self.open)(&self.dir)?)?;
             *current = Arc::new(class);
         }
         Ok(Arc::clone(&current))
@@ -306,12 +306,12 @@ impl Session {
 }
 
 impl OpenClass {
-    fn new(marking: Marking, options: &Options) -> Result<Self, CohortError> {
+    fn new(marking: Marking) -> Result<Self, CohortError> {
         let now = SystemTime::now().duration_since(UNIX_EPOCH);
         let version = now.unwrap_or_default().as_micros() as u64;
 
         Ok(Self {
-            keys: Keys::new(&marking.overview()?, options.hides_names),
+            keys: Keys::new(&marking.overview()?),
             marking,
             version,
         })
@@ -368,17 +368,17 @@ impl OpenClass {
         let members = self.keys.members(key)?;
         let first = &members[0];
         let on_replaced_upload = match upload {
-            Some(upload) => self.marking.marks_on_replaced_upload(&first.id, upload)?,
+            Some(upload) => self.marking.marks_on_replaced_upload(first, upload)?,
             None => None,
         };
         let is_replaced = on_replaced_upload.is_some();
 
         let mut marks = Vec::new();
         if let Some(old_marks) = on_replaced_upload {
-            marks.push((first, old_marks));
+            marks.push(old_marks);
         } else {
             for member in members {
-                marks.push((member, self.marking.marks(&member.id)?));
+                marks.push(self.marking.marks(member)?);
             }
         }
 
@@ -394,7 +394,7 @@ impl OpenClass {
         let mut ids = Vec::new();
         for key in keys {
             if let Ok(members) = self.keys.members(key) {
-                ids.extend(members.iter().map(|member| member.id.as_str()));
+                ids.extend(members.iter().map(String::as_str));
             }
         }
         ids

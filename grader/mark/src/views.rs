@@ -6,7 +6,6 @@ use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
 
-use crate::roster::Member;
 use moulinette_cohort::decisions::marking::{
     CriterionMarks, Deduction, ExerciseFiles, File, LeftOut, ManualCriterion, Marks, Work,
 };
@@ -104,7 +103,7 @@ fn file(file: &File) -> Value {
 pub(crate) fn review(
     key: &str,
     version: u64,
-    members: &[(&Member, Marks)],
+    members: &[Marks],
     deductions: &[Deduction],
     criteria: &[ManualCriterion],
 ) -> Value {
@@ -136,25 +135,21 @@ pub(crate) fn review(
         "student": key,
         "version": version,
         "marks": marks,
-        "member_names": name_members(members),
         "deductions": deductions,
         "html": html,
     })
 }
 
 /// Combines the marks of a team's `members` into the marks that the page shows. Members differ only
-/// if they have rows of their own in the sheet. The result has the team's points and comments,
-/// together with those of each such row.
-fn combine(members: &[(&Member, Marks)]) -> Marks {
-    let mut combined = members[0].1.clone();
-    for (_, marks) in &members[1..] {
+/// if different attempts count for them, or if a member was marked before joining the team.
+fn combine(members: &[Marks]) -> Marks {
+    let mut combined = members[0].clone();
+    for marks in &members[1..] {
         for (name, own) in &marks.criteria {
             let shown = combined.criteria.get_mut(name);
             add_member(shown.expect("all members have the same criteria"), own);
         }
 
-        let own_comments = marks.comments.iter().filter(|it| it.is_for_one_member);
-        combined.comments.extend(own_comments.cloned());
         for problem in &marks.problems {
             if !combined.problems.contains(problem) {
                 combined.problems.push(problem.clone());
@@ -175,36 +170,10 @@ fn add_member(shown: &mut CriterionMarks, own: &CriterionMarks) {
 
     for given in &own.given {
         let mut shown_points = shown.given.iter();
-        if !shown_points
-            .any(|other| other.marker == given.marker && other.sheet_row == given.sheet_row)
-        {
+        if !shown_points.any(|other| other.marker == given.marker) {
             shown.given.push(given.clone());
         }
     }
-}
-
-/// Returns names with which the page can label points and comments that are for only one of a
-/// team's `members`. These come from the member's own rows in the sheet.
-///
-/// The key is the sheet's row number for points, and the comment's ID for a comment. The map is
-/// empty if names are hidden.
-fn name_members<'a>(members: &[(&'a Member, Marks)]) -> BTreeMap<String, &'a str> {
-    let mut names = BTreeMap::new();
-    for (member, marks) in members {
-        let Some(name) = member.name.as_deref() else {
-            continue;
-        };
-
-        for given in marks.criteria.values().flat_map(|marks| &marks.given) {
-            if let Some(row) = given.sheet_row.filter(|_| given.is_for_one_member) {
-                names.insert(row.to_string(), name);
-            }
-        }
-        for comment in marks.comments.iter().filter(|it| it.is_for_one_member) {
-            names.insert(comment.id.clone(), name);
-        }
-    }
-    names
 }
 
 /// Makes invisible and bidirectional characters visible.

@@ -25,11 +25,13 @@ use tempfile::TempDir;
 mod grading;
 pub mod in_process;
 pub mod leaks;
+mod marker;
 pub mod short_course;
 mod site;
 mod watcher;
 
 pub use grading::{Grade, grade};
+pub use marker::Marker;
 pub use site::Site;
 pub use watcher::Watcher;
 

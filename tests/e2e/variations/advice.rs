@@ -16,7 +16,7 @@ use proc_macro2::{TokenStream, TokenTree};
 use syn::visit::{self, Visit};
 use tempfile::TempDir;
 
-use crate::support::{Outcome, PROGRAM, accessible_dir, finish, repository};
+use crate::support::{Marker, Outcome, PROGRAM, accessible_dir, finish, repository};
 
 /// The commands that a message may spell out, since they need nothing of the current run. The
 /// crates that lie below `advise!` use them.
@@ -358,7 +358,7 @@ fn pasted_advice_works_for_a_student_and_a_class() {
             .contains("Mean (automatic part)")
     );
 
-    shell.write("week 9/hand-marks.csv", "id,twice/design\nAda_s_work,6\n");
+    Marker::open(&shell.0.path().join("week 9")).give("Ada_s_work", 6.0, 10);
     let rescored = shell.paste(&class, "rescore").expect(0);
     assert!(rescored.stdout.contains("mean 90.0"), "{}", rescored.stdout);
     let history = shell.run("moulinette history 'week 9'");

@@ -232,8 +232,13 @@ fn run_refused(site: &TempDir, arguments: &str) -> String {
 #[test]
 fn a_class_of_version_1_is_refused_unchanged() {
     let site = unpack_with_old_state("class/class.json");
-    fs::create_dir_all(site.path().join("uploads/ada")).unwrap();
-    fs::write(site.path().join("uploads/ada/lib.rs"), "").unwrap();
+    assert_refused_unchanged(&site, &["rescore class --apply", "moulinette 2.0"]);
+}
+
+/// Asserts that every command refuses the class in `site` with all `phrases`, and writes nothing.
+fn assert_refused_unchanged(site: &TempDir, phrases: &[&str]) {
+    fs::create_dir_all(site.path().join("uploads/ada")).expect("the site is writable");
+    fs::write(site.path().join("uploads/ada/lib.rs"), "").expect("the site is writable");
     let recorded = read_files(&site.path().join("class"));
 
     for arguments in [
@@ -249,9 +254,8 @@ fn a_class_of_version_1_is_refused_unchanged() {
         "sync class",
         "similarity class",
     ] {
-        let error = run_refused(&site, arguments);
-        let has_advice =
-            error.contains("rescore class --apply") && error.contains("moulinette 2.0");
+        let error = run_refused(site, arguments);
+        let has_advice = phrases.iter().all(|phrase| error.contains(phrase));
         assert!(has_advice, "{arguments}: {error}");
         assert!(
             read_files(&site.path().join("class")) == recorded,
@@ -268,13 +272,48 @@ fn a_state_of_version_1_is_listed_but_not_used() {
 
     let error = run_refused(&site, "history class --restore 1");
     assert!(error.contains("choose a later state"), "{error}");
+}
 
-    // The sheet names state 1, and becomes an old copy once the work has changed.
-    let old = r#""same_work_since": 1"#;
-    replace(&site, "class/class.json", old, &old.replace('1', "2"));
-    replace(&site, "class/hand-marks.csv", "Five,,,", "Five,,3,");
+/// Gives points to the absentee in `file`, which is the sheet or a state that has a copy of the sheet.
+fn fill_in_sheet(site: &TempDir, file: &str) {
+    replace(site, file, "Five,,,", "Five,,3,");
+}
+
+#[test]
+fn a_class_with_marks_in_the_sheet_is_refused_unchanged() {
+    for file in ["class/class.json", "class/hand-marks.csv"] {
+        let site = unpack(&repository().join("tests/compatibility/3.0.0.tar.gz"));
+        fill_in_sheet(&site, file);
+        assert_refused_unchanged(&site, &["hand-marks.csv", "with moulinette 3.0"]);
+    }
+}
+
+#[test]
+fn a_sheet_that_is_filled_in_after_the_upgrade_is_refused() {
+    let site = unpack(&repository().join("tests/compatibility/3.0.0.tar.gz"));
+    replace(&site, "class/adjustments.toml", "points = 5", "points = 6");
+    run(&site, "rescore class --course course --apply");
+
+    fill_in_sheet(&site, "class/hand-marks.csv");
     let error = run_refused(&site, "rescore class --apply");
-    assert!(error.contains("old copy from state 1"), "{error}");
+    assert!(
+        error.contains("mark class") && !error.contains("3.0"),
+        "{error}"
+    );
+
+    fs::remove_file(site.path().join("class/hand-marks.csv")).unwrap();
+    run(&site, "rescore class --course course --apply");
+}
+
+#[test]
+fn a_state_with_marks_in_the_sheet_is_not_restored() {
+    let site = unpack(&repository().join("tests/compatibility/3.0.0.tar.gz"));
+    fill_in_sheet(&site, "class/history/0001.json");
+    let recorded = read_files(&site.path().join("class"));
+
+    let error = run_refused(&site, "history class --restore 1");
+    assert!(error.contains("state 1 has points or comments"), "{error}");
+    assert!(read_files(&site.path().join("class")) == recorded);
 }
 
 #[test]

@@ -4,7 +4,7 @@ use std::io;
 use std::path::PathBuf;
 
 use crate::StudentId;
-use crate::disk::layout::{APPLIED_RUBRICS, HAND_MARKS, STATE_FILE};
+use crate::disk::layout::{APPLIED_RUBRICS, STATE_FILE};
 use moulinette_model::advise;
 
 /// An argument names a class, or a part of a class, that cannot be used.
@@ -19,11 +19,27 @@ pub enum ClassError {
     #[error("state {number} is of moulinette 1, and cannot be read; choose a later state")]
     StateOfVersion1 { number: u32 },
     #[error(
-        "{HAND_MARKS} is an old copy from state {number}, which is of moulinette 1, so the work that \
-         was marked is unknown; move the file away, rescore the class with `--apply`, and enter the \
-         marks in the new file"
+        "`{dir}` has points or comments from hand-marks.csv, which this version does not read; \
+         finish this class with moulinette 3.0 (see docs/stability.md)"
     )]
-    SheetOfVersion1 { number: u32 },
+    ClassWithSheet { dir: PathBuf },
+    #[error(
+        "state {number} has points or comments from hand-marks.csv, which this version does not \
+         read; choose another state"
+    )]
+    StateWithSheet { number: u32 },
+    #[error(
+        "`{path}` has been filled in, but this version does not read that file; {}move the file \
+         out of the class and enter its points and comments with `{mark}`",
+        if *is_of_version_3 { "finish this class with moulinette 3.0, or " } else { "" },
+        mark = advise!("mark {}", dir.display())
+    )]
+    FilledSheet {
+        dir: PathBuf,
+        path: PathBuf,
+        /// Whether moulinette 3.0 can still open the class.
+        is_of_version_3: bool,
+    },
     #[error("you may not read `{dir}`; ask its owner to share it with a group of yours")]
     PermissionDenied { dir: PathBuf },
     #[error("`{dir}` has no {STATE_FILE}; give the `--output` of `cohort`")]

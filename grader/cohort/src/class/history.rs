@@ -9,6 +9,7 @@ use std::path::Path;
 use serde::Deserialize;
 
 use super::rubrics::Rubrics;
+use super::version::hand_sheet;
 use super::{ClassError, is_of_version_1, parse_state};
 use crate::disk::layout::history_file;
 use crate::disk::storage::{self, Remedy, StorageError};
@@ -56,6 +57,7 @@ pub fn read(dir: &Path, number: u32) -> Result<ClassState, CohortError> {
     if is_of_version_1(&bytes) {
         return Err(ClassError::StateOfVersion1 { number }.into());
     }
+    hand_sheet::refuse_state(number, &bytes)?;
 
     let path = history_file(dir, number);
     Ok(parse_state(&path, &bytes, Remedy::ChooseAnotherState)?)
@@ -148,14 +150,14 @@ mod tests {
                 id: StudentId::new(&format!("student-{index}")),
                 ..Student::default()
             });
-            state.hand_marks += &format!("student-{index},Zoé Example\n");
+            state.adjustments += &format!("student-{index},Zoé Example\n");
         }
 
         let mut states = Vec::new();
         for number in 1..=count {
             state.revision.number = number;
             state.students[number as usize].name = format!("Zoé {{{number}}}");
-            state.hand_marks.insert(0, 'é');
+            state.adjustments.insert(0, 'é');
             write(dir, &state, &serde_json::to_vec_pretty(&state).unwrap()).unwrap();
             states.push(state.clone());
         }

@@ -1,9 +1,8 @@
 //! Remembers which work each decision in the instructor's files was made for.
 //!
-//! A *decision* is a filled cell of `hand-marks.csv`, or an adjustment or a choice in
-//! `adjustments.toml`. Those files do not say which work their author had read. So when a decision
-//! first appears, the class records a [`Judgement`] that says so. The decision then applies only
-//! to that work.
+//! A *decision* is an adjustment or a choice in `adjustments.toml`. That file does not say which
+//! work its author had read. So when a decision first appears, the class records a [`Judgement`]
+//! that says so. The decision then applies only to that work.
 
 use std::collections::BTreeMap;
 
@@ -11,16 +10,13 @@ use serde::{Deserialize, Serialize};
 
 use moulinette_model::points::Points;
 
-/// The judgements of a class, by the name of their decision, such as `ada ex00/design 12`. A name
+/// The judgements of a class, by the name of their decision, such as `ada ex00 +5`. A name
 /// includes the value, so changing the points makes a new decision.
 pub(crate) type Judgements = BTreeMap<String, Judgement>;
 
 /// The record of which work one decision is for, and which maximum its points are out of.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Judgement {
-    /// The name of the file that has the decision.
-    #[serde(rename = "author")]
-    file: String,
     /// The [versions](crate::uploads::work) of the uploads that the decision is for. The list is
     /// empty if the work is not known.
     #[serde(rename = "uploads")]
@@ -29,27 +25,21 @@ pub(crate) struct Judgement {
     /// `versions` record which upload had that number. `None` in the decision's main judgement.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) attempt: Option<usize>,
-    /// The maximum of the criterion for points, or the course's scale for an adjustment.
+    /// The course's scale, if the decision is an adjustment.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) maximum: Option<Points>,
-    /// Whether the decision is in a row of the sheet that has a mistake. Points that later replace
-    /// the decision then count as a correction for the same work, and not as a mark for newer work.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub(crate) has_mistake: bool,
 }
 
-/// Collects the judgements of the decisions that one file has in this run.
+/// Collects the judgements of the decisions that `adjustments.toml` has in this run.
 pub(crate) struct Recorder<'a> {
-    file: &'static str,
-    /// The judgements of all files before this run.
+    /// The judgements before this run.
     earlier: &'a Judgements,
     current: Judgements,
 }
 
 impl<'a> Recorder<'a> {
-    pub(crate) fn new(file: &'static str, earlier: &'a Judgements) -> Self {
+    pub(crate) fn new(earlier: &'a Judgements) -> Self {
         Self {
-            file,
             earlier,
             current: Judgements::new(),
         }
@@ -71,10 +61,9 @@ impl<'a> Recorder<'a> {
         let judgement = match self.earlier(&name) {
             Some(earlier) => earlier.clone(),
             None => Judgement {
-                file: self.file.to_owned(),
                 versions,
                 maximum,
-                ..Judgement::default()
+                attempt: None,
             },
         };
         self.current.entry(name).or_insert(judgement)
@@ -97,8 +86,7 @@ impl<'a> Recorder<'a> {
     /// can write the number again for another upload.
     pub(crate) fn finish(self) -> Judgements {
         let mut judgements = self.earlier.clone();
-        judgements
-            .retain(|_, judgement| judgement.file != self.file || judgement.attempt.is_none());
+        judgements.retain(|_, judgement| judgement.attempt.is_none());
         judgements.extend(self.current);
         judgements
     }

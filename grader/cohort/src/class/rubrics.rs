@@ -17,8 +17,7 @@ use crate::disk::ledger::Ledger;
 use crate::disk::storage;
 use moulinette_course::Course;
 use moulinette_model::dates;
-use moulinette_model::ids::{CriterionId, ExerciseId};
-use moulinette_model::points::Points;
+use moulinette_model::ids::ExerciseId;
 use moulinette_model::scale::Scale;
 
 /// The rubric files of a class, by names such as `course.toml`.
@@ -91,13 +90,6 @@ impl Rubrics {
         self.0.get(name).map_or("", |file| &file.text)
     }
 
-    /// Returns the `points` of a criterion, as written in the rubric of `exercise`.
-    pub(crate) fn points(&self, exercise: &ExerciseId, criterion: &CriterionId) -> Option<Points> {
-        let file = format!("{exercise}.toml");
-        let table = self.find_table(&file, "criterion", "id", &criterion.to_string())?;
-        table.get("points")?.clone().try_into().ok()
-    }
-
     /// Returns the `time_zone` that `course.toml` sets, or else UTC.
     pub(crate) fn time_zone(&self) -> TimeZone {
         let course: Table = self.text("course.toml").parse().unwrap_or_default();
@@ -110,15 +102,6 @@ impl Rubrics {
         let course: Table = self.text("course.toml").parse().unwrap_or_default();
         let scale = course.get("scale").cloned();
         scale.and_then(|it| it.try_into().ok()).unwrap_or_default()
-    }
-
-    /// Finds a table such as `[[criterion]]` in `file`. `array` is the name of the tables, and the
-    /// table that is sought has `value` under `key`.
-    fn find_table(&self, file: &str, array: &str, key: &str, value: &str) -> Option<Value> {
-        let contents: Table = self.text(file).parse().ok()?;
-        let mut tables = contents.get(array)?.as_array()?.iter();
-        let found = tables.find(|table| table.get(key).and_then(Value::as_str) == Some(value));
-        found.cloned()
     }
 
     /// Puts the recorded texts into `course`, in place of its rubrics. `dir` is the class directory.

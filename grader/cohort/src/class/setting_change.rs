@@ -7,7 +7,7 @@ use jiff::tz::TimeZone;
 use serde::{Deserialize, Serialize};
 
 use crate::Student;
-use crate::disk::layout::{ADJUSTMENTS, HAND_MARKS, MARKS};
+use crate::disk::layout::{ADJUSTMENTS, MARKS};
 use moulinette_model::dates;
 
 /// The `source` of a `Change` to a student's team, upload or dates.
@@ -36,9 +36,6 @@ pub(crate) struct Change {
     pub(crate) old: Option<String>,
     /// The new value, or `None` if the setting was removed.
     pub(crate) new: Option<String>,
-    /// The attempt that a row of the sheet names. It is only shown, to tell an owner's rows apart.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(crate) attempt: Option<usize>,
 }
 
 impl Change {
@@ -100,10 +97,7 @@ impl Change {
 
     /// Returns whether this is a setting of one student or team.
     pub(crate) fn is_personal(&self) -> bool {
-        matches!(
-            self.source.as_str(),
-            ROSTER | ADJUSTMENTS | HAND_MARKS | MARKS | MOODLE
-        )
+        matches!(self.source.as_str(), ROSTER | ADJUSTMENTS | MARKS | MOODLE)
     }
 
     /// Returns whether this change moves a student to another team, and the change `loss` says that
@@ -113,13 +107,6 @@ impl Change {
             return false;
         };
         self.source == ROSTER && self.key.strip_suffix(" team") == Some(student)
-    }
-
-    /// Returns whether this change affects hand marking: it changes the maximum of a criterion, or
-    /// the roster, which decides who has which upload.
-    pub(crate) fn concerns_markers(&self) -> bool {
-        let is_maximum = self.key.starts_with("criterion.") && self.key.ends_with(".points");
-        is_maximum || self.source == ROSTER
     }
 
     /// Returns whether this change voids a check in a rubric, or reinstates a voided check.
@@ -155,10 +142,6 @@ impl fmt::Display for Change {
             return write!(out, "{CLASS}: the exercise {exercise} {event}");
         }
 
-        write!(out, "{}: {old} -> {new}", self.setting())?;
-        match self.attempt {
-            Some(number) => write!(out, " (attempt {number})"),
-            None => Ok(()),
-        }
+        write!(out, "{}: {old} -> {new}", self.setting())
     }
 }

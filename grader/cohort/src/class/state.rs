@@ -82,16 +82,11 @@ pub struct ClassState {
     /// The time at which `sync` first sent a final report, by Moodle's clock.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) first_final_report: Option<Timestamp>,
-    /// The text of `hand-marks.csv`.
-    pub(crate) hand_marks: String,
     /// The texts of the files in `marks/`.
     #[serde(default, skip_serializing_if = "MarkerFiles::is_empty")]
     pub(crate) marks_files: MarkerFiles,
     /// For each decision, such as an adjustment, the versions of the work that the decision is for.
     pub(crate) judgements: Judgements,
-    /// The number of the earliest state since which the uploads and the rubrics to mark have not
-    /// changed. A sheet that was written for that state is still up to date.
-    pub(crate) same_work_since: u32,
     /// The values that settings had earlier, as pairs of a setting's name and a value. Returning to
     /// such a value needs `--confirm`.
     #[serde(rename = "superseded")]

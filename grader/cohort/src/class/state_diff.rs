@@ -163,7 +163,6 @@ fn lost_uploads(
             key: format!("{}{LOST_UPLOAD_SUFFIX}", student.id),
             old: Some(name.to_owned()),
             new: None,
-            attempt: None,
         });
     }
     changes
@@ -186,7 +185,6 @@ fn moved_times(
                 key: format!("{} submitted_at of attempt {}", student.id, index + 1),
                 old: before.submitted_at.map(|time| time.to_string()),
                 new: after.submitted_at.map(|time| time.to_string()),
-                attempt: None,
             });
         }
     }
@@ -242,7 +240,6 @@ fn compare(source: &str, old: &Values, new: &Values) -> Vec<Change> {
                 key: key.clone(),
                 old: old.get(key).cloned(),
                 new: new.get(key).cloned(),
-                attempt: None,
             });
         }
     }

@@ -10,6 +10,8 @@ use crate::CohortError;
 use crate::disk::layout::STATE_FILE;
 use crate::disk::storage;
 
+pub(super) mod hand_sheet;
+
 /// The keys of a stored state that tell which version of moulinette wrote the state.
 #[derive(Deserialize)]
 struct VersionKeys {
@@ -28,16 +30,16 @@ pub(crate) fn is_of_version_1(state: &[u8]) -> bool {
 }
 
 impl Class {
-    /// Fails if `dir` holds a class of moulinette 1. Nothing is written. A missing or damaged
-    /// `class.json` passes, and is reported when the class is opened.
-    pub fn refuse_version_1(dir: &Path) -> Result<(), CohortError> {
-        if let Ok(Some(state)) = storage::read(&dir.join(STATE_FILE))
-            && is_of_version_1(&state)
-        {
+    /// Fails if `dir` holds a class of moulinette 1, or a class that depends on a removed feature.
+    /// Nothing is written. A missing or damaged `class.json` is reported when the class is opened.
+    pub fn refuse_unsupported(dir: &Path) -> Result<(), CohortError> {
+        let state = storage::read(&dir.join(STATE_FILE));
+        let state = state.ok().flatten().unwrap_or_default();
+        if is_of_version_1(&state) {
             let dir = dir.to_owned();
             return Err(ClassError::ClassOfVersion1 { dir }.into());
         }
-        Ok(())
+        hand_sheet::refuse_class(dir, &state)
     }
 
     /// Fails if `dir` holds a class to which moulinette 2 or 3 gave its own version of a rubric.

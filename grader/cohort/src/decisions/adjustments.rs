@@ -83,13 +83,11 @@ pub(crate) fn import(
     let mut earlier = class.state.judgements.clone();
     earlier.extend(conversion::inherit_judgements(class, saved, &decisions));
 
-    // Only the sheet can be filled in from an old copy, so the instructor saw the saved state.
     let view = View {
         seen: saved,
-        saved,
         now: &class.state,
     };
-    let mut recorder = Recorder::new(ADJUSTMENTS, &earlier);
+    let mut recorder = Recorder::new(&earlier);
     for student in class.state.everyone() {
         if let Some(&Choice::Attempt(number)) = decisions.choices.get(student.id.as_str()) {
             let versions = Vec::from_iter(view.chosen_version(student, number));

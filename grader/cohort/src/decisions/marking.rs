@@ -1,8 +1,8 @@
-//! Hand marks: the points and comments that markers give, on the marking page or in the sheet.
+//! Hand marks: the points and comments that markers give on the marking page.
 //!
 //! Every hand mark is an *entry* that names its marker and the upload that the marker saw. The
-//! marking page saves entries in the markers' files, and the sheet `hand-marks.csv` is read as one
-//! more marker. An entry counts only for work with the same text files.
+//! marking page saves entries in the markers' files. An entry counts only for work with the same
+//! text files.
 //!
 //! [`Marking`] serves the marking page, and shows each entry at once. Entries reach grades and
 //! reports with the next [`Update`](crate::Update).
@@ -19,10 +19,8 @@
 //! | Record which student each marker has open | `presence` |
 
 use std::collections::BTreeMap;
-use std::sync::Arc;
 
 use super::adjustments;
-use super::hand_sheet::{self, HandSheet};
 use crate::class::marker_files::MarkerFiles;
 use crate::class::materials::Materials;
 use crate::disk::layout::ADJUSTMENTS;
@@ -77,7 +75,6 @@ pub struct Marking {
     class: Class,
     pub(crate) catalog: Catalog,
     criteria: Vec<ManualCriterion>,
-    sheet: Arc<HandSheet>,
     pub(crate) materials: Materials,
     /// The times that the class's files had before the class was read.
     file_times: FileTimes,
@@ -90,22 +87,17 @@ impl Marking {
     ///
     /// # Errors
     ///
-    /// Fails if `hand-marks.csv` cannot be read.
+    /// Fails if `adjustments.toml` cannot be read.
     pub fn open(
         mut class: Class,
         catalog: Catalog,
         materials: Materials,
         file_times: FileTimes,
     ) -> Result<Self, CohortError> {
-        // Read the sheet and record which work its new cells are for, as the next run would, but
-        // only in memory.
+        // Record which work new adjustments are for, as the next run would, but only in memory. A
+        // mistake in their file must not stop the markers, so the mistake is only reported when a
+        // mark is asked for.
         let saved = class.state.clone();
-        hand_sheet::read_file(&mut class)?;
-        let sheet = HandSheet::of(&class, &catalog)?;
-        class.state.judgements = sheet.import(&class, &saved)?;
-
-        // Do the same for the adjustments. A mistake in their file must not stop the markers, so it
-        // is only reported when a mark is asked for.
         let text = storage::read(&class.dir.join(ADJUSTMENTS))?.unwrap_or_default();
         class.state.adjustments = String::from_utf8_lossy(&text).into_owned();
         if let Ok(judgements) = adjustments::import(&class, &saved, catalog.rules.scale) {
@@ -116,13 +108,12 @@ impl Marking {
             criteria: ManualCriterion::list(&catalog),
             class,
             catalog,
-            sheet: Arc::new(sheet),
             materials,
             file_times,
         })
     }
 
-    /// Returns whether the class or its sheet has changed, so that the class must be opened again.
+    /// Returns whether the class has changed, and so must be opened again.
     pub fn is_outdated(&self) -> bool {
         FileTimes::read(&self.class.dir) != self.file_times
     }
@@ -173,15 +164,7 @@ impl Marking {
                 stages.insert(name, marks.stage);
             }
 
-            // The page carries over or dismisses marks on other work for a whole team at once, so
-            // look again without the sheet's rows for single members.
-            let mut has_earlier = false;
-            if !standing.other_work.is_empty() {
-                let shared_history = store.team_history(student);
-                let shared = store.standing(student, &shared_history, &version)?;
-                has_earlier = shared.other_work.iter().any(|group| shared.is_open(group));
-            }
-
+            let has_earlier = standing.other_work.iter().any(|it| standing.is_open(it));
             overview.push(Progress {
                 student: student.id.clone(),
                 name: student.name_or_id().to_owned(),
@@ -230,23 +213,14 @@ impl Marking {
         let history = store.history(student);
         let standing = store.standing(student, &history, version)?;
 
-        // The page can carry over marks on earlier work only for a whole team.
-        let shared_history = store.team_history(student);
-        let shared = store.standing(student, &shared_history, version)?;
-
-        let outcome = self.class.state.marks.get(&student.id);
-        let attempt = outcome.and_then(|outcome| outcome.attempt);
-        let mut problems = history.problems.clone();
-        problems.extend(standing.describe_waiting_member_rows(attempt));
-
         let comments = standing.current_comments().into_iter();
         Ok(Marks {
             criteria: self.list_criterion_marks(student, &standing),
             comments: comments
                 .map(|(entry, remark)| Comment::new(entry, remark))
                 .collect(),
-            earlier: shared.describe_earlier(&self.class),
-            problems,
+            earlier: standing.describe_earlier(&self.class),
+            problems: history.problems.clone(),
         })
     }
 
@@ -268,9 +242,9 @@ impl Marking {
         marks_by_name
     }
 
-    /// Returns all hand marks of the class: the entries of the markers' `files` and of the sheet.
+    /// Returns the hand marks in the markers' `files`.
     pub(crate) fn store<'a>(&'a self, files: &'a MarkerFiles) -> Store<'a> {
-        Store::new(&self.class, &self.catalog, files, Arc::clone(&self.sheet))
+        Store::new(&self.class, &self.catalog, files)
     }
 
     pub(crate) fn student(&self, id: &str) -> Result<&Student, RequestError> {

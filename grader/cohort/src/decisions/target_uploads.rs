@@ -93,9 +93,6 @@ pub(crate) struct View<'a> {
     /// The state of the class whose outputs the author of the decision could see. Before the
     /// class's first run, this state has no marks.
     pub(crate) seen: &'a ClassState,
-    /// The newest state before this run. It is later than `seen` if the author filled in an old
-    /// copy of the sheet.
-    pub(crate) saved: &'a ClassState,
     /// The state that this run is building, whose new uploads nobody has seen yet.
     pub(crate) now: &'a ClassState,
 }
@@ -141,15 +138,9 @@ impl<'a> View<'a> {
     /// Returns the version of the upload that the author of a decision means by attempt `number` of
     /// `student`.
     ///
-    /// The author may name an attempt that is newer than their copy of the sheet, but not an
-    /// attempt that arrives only with this run.
+    /// An attempt that arrives only with this run cannot be meant.
     pub(crate) fn numbered_version(self, student: &Student, number: usize) -> Option<String> {
-        let newest_view = Self {
-            seen: self.saved,
-            ..self
-        };
-        let find_in = |view: Self| view.attempt_versions(student).into_iter().nth(number - 1);
-        find_in(self).or_else(|| find_in(newest_view))
+        self.attempt_versions(student).into_iter().nth(number - 1)
     }
 
     /// Returns the version of the upload that a `[[choice]]` in `adjustments.toml` selects as

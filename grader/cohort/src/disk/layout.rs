@@ -9,8 +9,6 @@ pub(crate) const STATE_FILE: &str = "class.json";
 pub(crate) const HISTORY: &str = "history";
 /// The instructor's adjustments, choices of attempts and excuses.
 pub(crate) const ADJUSTMENTS: &str = "adjustments.toml";
-/// The instructor's points for the criteria that are marked by hand.
-pub(crate) const HAND_MARKS: &str = "hand-marks.csv";
 /// The folder in which each marker has a folder of points and comments.
 pub(crate) const MARKS: &str = "marks";
 /// The list of the outputs that moulinette wrote.

@@ -15,26 +15,8 @@ pub enum SheetError {
         "line {line}: more cells than headings; put quotes around cells that contain the separator"
     )]
     ExtraCells { line: u64 },
-    #[error("row {row}: a quote is not closed; close or remove it")]
-    UnclosedQuote { row: usize },
     #[error(transparent)]
     Csv(#[from] csv::Error),
-}
-
-/// The cells that a line is allowed to have beyond the last heading.
-#[derive(Clone, Copy)]
-enum ExtraCells {
-    Blank,
-    None,
-}
-
-impl ExtraCells {
-    fn allows(self, cell: &str) -> bool {
-        match self {
-            Self::Blank => cell.trim().is_empty(),
-            Self::None => false,
-        }
-    }
 }
 
 /// A CSV table whose lines are all as long as its header.
@@ -50,31 +32,9 @@ pub(crate) struct Sheet {
 
 impl Sheet {
     /// Parses a CSV table from UTF-8 text whose cells are separated by commas, semicolons or tabs.
+    /// A short line is padded with empty cells. Fails if a line has text beyond the last heading.
     pub(crate) fn parse(bytes: &[u8]) -> Result<Self, SheetError> {
         let text = str::from_utf8(bytes).map_err(|_| SheetError::NotUtf8)?;
-        Self::read(text, ExtraCells::Blank)
-    }
-
-    /// Like [`Sheet::parse`], but also rejects the slips of a text editor that would shift or merge
-    /// cells: an empty extra cell, and a quote that is not closed.
-    pub(crate) fn parse_strictly(text: &str) -> Result<Self, SheetError> {
-        let sheet = Self::read(text, ExtraCells::None)?;
-
-        // The CSV reader accepts an open quote, and puts the rest of the text into that cell. So
-        // an appended line adds no row if a quote is still open.
-        let with_another_line = Self::read(&format!("{text}\n-"), ExtraCells::None)?;
-        if with_another_line.lines.len() == sheet.lines.len() {
-            let row = sheet.lines.len() + 1;
-            return Err(SheetError::UnclosedQuote { row });
-        }
-        Ok(sheet)
-    }
-
-    /// Parses `text` as a CSV table with a header. Each line gets as many cells as the header: a
-    /// short line is padded with empty cells, and a long line is cut.
-    ///
-    /// Fails if a line has a cell beyond the last heading that `extra_cells` does not allow.
-    fn read(text: &str, extra_cells: ExtraCells) -> Result<Self, SheetError> {
         let delimiter = detect_delimiter(text);
         // The reader's line numbers are off by one after `\r\n`.
         let text = text.replace("\r\n", "\n");
@@ -100,7 +60,7 @@ impl Sheet {
             let line_number = record.position().map_or(0, csv::Position::line);
 
             let extra_text: String = record.iter().skip(header.len()).collect();
-            if record.len() > header.len() && !extra_cells.allows(&extra_text) {
+            if !extra_text.trim().is_empty() {
                 return Err(SheetError::ExtraCells { line: line_number });
             }
 

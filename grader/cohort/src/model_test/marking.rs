@@ -235,18 +235,6 @@ fn disagreement_waits_and_keeps_both_comments() {
     assert!(site.report().contains("Says bob") && site.report().contains("Says eve"));
     site.save("bob", "4", "ada", overrule);
     assert_eq!(site.rescore()[0], "ada 92.00");
-
-    site.fixture
-        .write("class/hand-marks.csv", "id,ex/design\nada,11\ncy,20\n");
-    assert_eq!(
-        site.open().marks("ada").unwrap().criteria["ex/design"].stage,
-        Stage::Disputed
-    );
-    assert_eq!(site.rescore(), ["ada ", "cy 100.00"]);
-    assert!(
-        site.attention()
-            .contains("12 from bob and 11 from hand-marks.csv")
-    );
 }
 
 #[test]
@@ -305,6 +293,22 @@ fn carried_comment_keeps_its_author_and_text() {
     );
     site.save("eve", "4", "ada", comment(&id, 1, "Bob's words", None));
     assert_eq!(carried().author.unwrap().as_str(), "bob");
+}
+
+#[test]
+fn comment_that_version_3_carried_over_from_its_sheet_stays() {
+    let site = resubmitted();
+    let carry_over = json!({ "kind": "carry_over", "exercise": "ex" });
+    site.save("eve", "1", "ada", carry_over);
+
+    let file = "class/marks/eve/students/ada.jsonl";
+    let text = site.fixture.read(file);
+    site.fixture
+        .write(file, &text.replace(r#""bob""#, r#""hand-marks.csv""#));
+
+    assert_eq!(site.rescore()[0], "ada 92.00");
+    let carried = site.open().marks("ada").unwrap().comments.remove(0);
+    assert_eq!(carried.author.unwrap().as_str(), "hand-marks.csv");
 }
 
 #[test]
@@ -407,26 +411,18 @@ fn invalid_edits_are_rejected() {
 }
 
 impl Site {
-    fn fill(&self, rows: &str) {
-        let text = format!("id,team,ex/design,ex/design comment\n{rows}");
-        self.fixture.write("class/hand-marks.csv", &text);
-    }
-
-    fn fill_attempts(&self, rows: &str) {
-        let text = format!("id,attempt,ex/design,ex/design comment\n{rows}");
-        self.fixture.write("class/hand-marks.csv", &text);
-    }
-
     fn stage(&self, student: &str) -> Stage {
         self.open().marks(student).unwrap().criteria["ex/design"].stage
     }
 }
 
 #[test]
-fn changed_answer_has_the_same_effect_on_the_sheet_and_on_the_page() {
+fn changed_answer_makes_the_marks_of_a_team_wait() {
     let mut site = Site::new("public");
-    site.fill("ada,,12,From the sheet");
+    site.roster = Some("id,team\nada,red\ncy,red");
+    site.run(&[("ada", CODE), ("cy", CODE)], true).unwrap();
     site.save("bob", "1", "cy", points(12));
+    site.save("bob", "2", "cy", comment("a", 1, "For both", None));
     assert_eq!(site.rescore(), ["ada 92.00", "cy 92.00"]);
 
     site.answer = "Second answer";
@@ -437,112 +433,34 @@ fn changed_answer_has_the_same_effect_on_the_sheet_and_on_the_page() {
         assert_eq!(site.stage(student), Stage::Outdated);
         let earlier = site.open().marks(student).unwrap().earlier;
         assert!(earlier[0].changes[0].diff.contains("+Second answer"));
-
-        let carry_over = json!({ "kind": "carry_over", "exercise": "ex" });
-        site.save("eve", student, student, carry_over);
     }
-    assert_eq!(site.rescore(), ["ada 92.00", "cy 92.00"]);
-    assert!(site.report().contains("From the sheet"));
-    assert_eq!(site.fixture.columns(&["attention"]), ["", ""]);
-}
 
-#[test]
-fn overruled_points_of_the_sheet_count_again_only_when_they_change() {
-    let site = Site::new("public");
-    site.fill("ada,,11,\ncy,,20,");
-    site.save("bob", "1", "ada", points(12));
-    let overrule = json!({ "kind": "overrule", "criterion": "ex/design" });
-    site.save("bob", "2", "ada", overrule);
-    assert_eq!(site.rescore()[0], "ada 92.00");
-
-    site.fill("cy,,20,\nAda,,11.0,");
-    assert_eq!(site.rescore()[0], "ada 92.00");
-    site.fill("cy,,20,\nada,,10,");
-    assert_eq!(site.rescore()[0], "ada ");
-}
-
-#[test]
-fn row_of_one_member_is_neither_carried_over_to_the_team_nor_forgotten() {
-    let mut site = Site::new("public");
-    site.roster = Some("id,team\nada,red\ncy,red");
-    site.run(&[("ada", CODE), ("cy", CODE)], true).unwrap();
-    site.fill("ada,,5,Only for Ada\n,red,12,");
-    assert_eq!(site.rescore(), ["ada 85.00", "cy 92.00"]);
-
-    site.answer = "Second answer";
-    site.run(&[("ada", CODE), ("cy", CODE)], false).unwrap();
     let carry_over = json!({ "kind": "carry_over", "exercise": "ex" });
     site.save("eve", "1", "ada", carry_over);
-
-    assert_eq!(site.rescore(), ["ada ", "cy 92.00"]);
-    assert!(site.open().marks("cy").unwrap().comments.is_empty());
-
-    let reason = "the points and comments in row 2 of hand-marks.csv are for attempt";
-    assert!(site.attention().contains(reason));
-    assert_eq!(site.stage("ada"), Stage::Outdated);
-    assert!(site.open().marks("ada").unwrap().problems[0].contains(reason));
-
-    site.fill("ada,,12,Read again\n,red,12,");
     assert_eq!(site.rescore(), ["ada 92.00", "cy 92.00"]);
-    assert!(site.open().marks("ada").unwrap().problems.is_empty());
-}
-
-/// Returns a class in which Ada has resubmitted after the sheet got `row`. Cy has a mark.
-fn resubmitted_after_row(row: &str) -> Site {
-    let site = Site::new("public");
-    site.save("bob", "1", "cy", points(20));
-    site.fill_attempts(row);
-    site.rescore();
-    site.run(&[("ada", "// New.\n"), ("cy", CODE)], false)
-        .unwrap();
-    site
-}
-
-#[test]
-fn row_of_an_earlier_attempt_needs_no_attention_beside_a_row_of_the_new_attempt() {
-    for first_row in ["ada,,15,Good", "ada,1,15,Good"] {
-        let site = resubmitted_after_row(first_row);
-        site.fill_attempts(&format!("{first_row}\nada,2,17,Better"));
-
-        assert_eq!(site.rescore()[0], "ada 97.00");
-        assert_eq!(site.fixture.columns(&["attention"]), ["", ""]);
-        assert!(site.open().marks("ada").unwrap().earlier.is_empty());
-        assert!(site.report().contains("Better") && !site.report().contains("Good"));
-    }
-}
-
-#[test]
-fn row_that_names_its_attempt_waits_only_until_the_new_attempt_is_marked() {
-    let site = resubmitted_after_row("ada,1,15,Good");
-    let advice = "are for attempt 1, but attempt 2 counts; mark that attempt in a row that has 2";
-    assert!(site.attention().contains(advice));
-
-    site.save("bob", "2", "ada", points(17));
-    assert_eq!(site.rescore()[0], "ada 97.00");
+    assert!(site.report().contains("For both"));
     assert_eq!(site.fixture.columns(&["attention"]), ["", ""]);
 }
 
 #[test]
 fn old_comment_beside_new_points_waits_alone() {
-    for rows in ["ada,,17,Good", "ada,,17,Good\nada,1,15,"] {
-        let site = resubmitted_after_row("ada,,15,Good");
-        site.fill_attempts(rows);
+    let site = resubmitted();
+    site.save("bob", "3", "ada", points(17));
 
-        assert_eq!(site.rescore()[0], "ada 97.00");
-        let reason = "the comments in row 2 of hand-marks.csv are for attempt 1, but attempt 2";
-        assert!(site.attention().contains(reason));
-    }
+    assert_eq!(site.rescore()[0], "ada 97.00");
+    assert!(site.attention().contains("so its comments wait"));
+    assert!(!site.report().contains("s words"));
 }
 
 #[test]
 fn waiting_points_hold_back_the_mark_for_an_exercise_that_is_missing_now() {
     let site = Site::new("public");
-    site.fill("ada,,12,");
+    site.save("bob", "1", "ada", points(12));
     site.rescore();
 
     site.run(&[("ada", MISSING), ("cy", CODE)], false).unwrap();
     assert_eq!(site.fixture.grades()[0], "ada ");
 
-    site.fill("ada,,0,");
+    site.save("bob", "2", "ada", points(0));
     assert_eq!(site.rescore()[0], "ada 0.00");
 }

@@ -32,7 +32,7 @@ pub struct Reports<'a> {
 }
 
 impl<'a> Reports<'a> {
-    /// Prepares the reports of `class`. Fails if its adjustments or hand marks are invalid.
+    /// Prepares the reports of `class`. Fails if its adjustments are invalid.
     pub fn new(class: &'a Class, catalog: &'a Catalog) -> Result<Self, CohortError> {
         let state = &class.state;
 
@@ -54,7 +54,7 @@ impl<'a> Reports<'a> {
                 state.language,
                 state.requires_completions,
             )),
-            private_inputs: digest(&(&state.adjustments, &state.hand_marks, &state.marks_files)),
+            private_inputs: digest(&(&state.adjustments, &state.marks_files)),
         })
     }
 

@@ -9,7 +9,6 @@ use super::announce;
 use super::{Update, encode};
 use crate::class::ResultsError;
 use crate::class::history;
-use crate::class::setting_change::Change;
 use crate::disk::layout::STATE_FILE;
 use crate::disk::storage;
 use crate::outputs;
@@ -106,14 +105,13 @@ impl Update {
         announce: impl FnOnce(&str) -> io::Result<()>,
     ) -> Result<(), CohortError> {
         let (marks, _) = self.compute_marks(catalog)?;
-        self.record_marks(marks, catalog, command, announce)
+        self.record_marks(marks, command, announce)
     }
 
     /// Like [`Self::record`], but takes `marks` as the outcomes of all students.
     pub(super) fn record_marks(
         &mut self,
         marks: Outcomes,
-        catalog: &Catalog,
         command: &str,
         announce: impl FnOnce(&str) -> io::Result<()>,
     ) -> Result<(), CohortError> {
@@ -139,13 +137,6 @@ impl Update {
             self.save()?;
         }
 
-        if self.changes_work_to_mark(&marks) {
-            self.class.state.same_work_since = self.next_state()?;
-        }
-
-        // Add the missing rows and columns to the sheet in which the instructor enters marks.
-        self.extend_hand_marks(catalog)?;
-
         // The marks now reflect all changed settings, so none is left to announce.
         self.class.state.marks = marks;
         self.class.state.unannounced_changes = None;
@@ -157,22 +148,6 @@ impl Update {
             self.record_state(command, description)?;
         }
         Ok(())
-    }
-
-    /// Returns whether markers see something else after this update: another upload for some
-    /// student, another maximum of a criterion, or another roster. `marks` are the new marks.
-    fn changes_work_to_mark(&self, marks: &Outcomes) -> bool {
-        let state = &self.class.state;
-        let has_other_uploads = marks.iter().any(|(id, new)| match state.marks.get(id) {
-            Some(old) => {
-                old.upload != new.upload
-                    || old.other_files != new.other_files
-                    || old.attempts != new.attempts
-            }
-            None => true,
-        });
-        let has_other_settings = self.changes.iter().any(Change::concerns_markers);
-        has_other_uploads || has_other_settings || state.same_work_since == 0
     }
 
     /// Returns the number of the state that this update records.

@@ -8,7 +8,6 @@ use crate::CohortError;
 use crate::class::setting_change::Change;
 use crate::class::{renumbering, state_diff};
 use crate::decisions::adjustments;
-use crate::decisions::hand_sheet::HandSheet;
 use crate::decisions::marking;
 use crate::disk::layout::APPLIED_RUBRICS;
 use moulinette_course::Course;
@@ -23,7 +22,7 @@ impl Update {
     ///
     /// Fails in these cases:
     ///
-    /// - The adjustments or hand marks are invalid.
+    /// - The adjustments are invalid.
     /// - The class was graded with other checks.
     /// - The new roster gives a student's ID to another person.
     ///
@@ -51,12 +50,11 @@ impl Update {
             self.class.state.adjustments = adjustments::read_file(&self.class.dir)?;
         }
         self.read_marker_files()?;
-        let sheet = self.read_sheet(catalog)?;
-        self.record_judgements(&sheet, catalog)?;
+        self.record_judgements(catalog)?;
 
         // Find the changed settings, and stop at changes that need `--confirm`. A preview, which
         // holds no lock, only lists those changes.
-        self.compare_with_saved(course, &sheet);
+        self.compare_with_saved(course);
         let is_preview = self.lock.is_none();
         if self.confirmed || self.is_restoring() || is_preview {
             return Ok(());
@@ -147,18 +145,17 @@ impl Update {
 
     /// Compares the class's new settings with those that are saved in `class.json`.
     ///
-    /// Stores all changes in `self.changes`, including those in `sheet`, the parsed
-    /// `hand-marks.csv`. Changes that need `--confirm` also go into `self.undone` or
-    /// `self.unconverted`.
+    /// Stores all changes in `self.changes`. Changes that need `--confirm` also go into
+    /// `self.undone` or `self.unconverted`.
     ///
     /// Adds each replaced value to the state's `superseded_values`, so that a later return to an
     /// old value is noticed.
-    fn compare_with_saved(&mut self, course: &Course, sheet: &HandSheet) {
+    fn compare_with_saved(&mut self, course: &Course) {
         let state = &self.class.state;
         let mut new_changes = Vec::new();
         if let Some(saved) = &self.saved_state {
             new_changes.extend(state_diff::between(saved, state));
-            new_changes.extend(marking::list_changes(saved, &self.class, sheet));
+            new_changes.extend(marking::list_changes(saved, state));
         }
 
         // Two things need confirmation. The first is a change that undoes an earlier change.

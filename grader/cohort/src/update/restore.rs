@@ -26,8 +26,8 @@ impl Update {
         };
 
         // Keep the current marks and the fields that track the history, so that the restored marks
-        // are announced like any other change. `hand-marks.csv` is not restored, so also keep the
-        // judgements of the cells that were filled in later.
+        // are announced like any other change. Also keep the judgements of later adjustments, which
+        // a copy of `adjustments.toml` can bring back.
         let mut judgements = current.judgements.clone();
         judgements.extend(earlier.judgements.clone());
         let state = ClassState {
@@ -35,7 +35,6 @@ impl Update {
             // These are facts in Moodle, which no restoring undoes.
             teachers_grades: current.teachers_grades.clone(),
             first_final_report: current.first_final_report,
-            same_work_since: current.same_work_since,
             revision: current.revision.clone(),
             unannounced_changes: current.unannounced_changes.clone(),
             marks: current.marks.clone(),

@@ -88,7 +88,7 @@ impl Update {
             return Ok(());
         }
 
-        self.record_marks(marks, catalog, COMMAND, |_| Ok(()))?;
+        self.record_marks(marks, COMMAND, |_| Ok(()))?;
         if !outputs::publish_students(&self.class, catalog, &changed, changes_since_page)? {
             self.publish_all(catalog)?;
         }
@@ -173,7 +173,7 @@ impl Update {
         }
         for (user, mut line) in moved {
             line.student.hold_back(
-                "the student's group has changed in Moodle, but an adjustment or a hand mark needs \
+                "the student's group has changed in Moodle, but an adjustment or a choice needs \
                  an earlier group or its attempts; take that decision out, and apply the change",
             );
             lines.insert(user, line);

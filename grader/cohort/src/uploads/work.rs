@@ -14,9 +14,6 @@ use moulinette_submission::load::{LoadOutcome, OtherFiles, Submission};
 /// The placeholder that stands for the version (the digests of the files) of a student who has no
 /// upload.
 pub(crate) const NO_UPLOAD: &str = "none";
-/// The placeholder that stands for the version of work that cannot be identified. The placeholder
-/// matches the files of no upload.
-pub(crate) const UNKNOWN_UPLOAD: &str = "unknown";
 
 /// A digest of an upload's graded sources for each exercise that the upload was read for. The
 /// digest is `None` if the upload lacks the exercise.

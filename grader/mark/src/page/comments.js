@@ -5,7 +5,7 @@ import { byId, formatTime, h, keepingFocus, markup } from "./dom.js";
 import { containerOf, describePlace, editComment, editedComment } from "./editor.js";
 import { comments, keyOf, remove } from "./edits.js";
 import { findLine, unfold } from "./listing.js";
-import { describeMember, findCriterion, isMine, isOverruled, on, state } from "./state.js";
+import { findCriterion, isMine, isOverruled, on, state } from "./state.js";
 
 /** The card of each comment, with the data from which the card was drawn. */
 let cards = new Map();
@@ -40,9 +40,8 @@ export function renderCard(comment, actions = []) {
   const isAtLine = actions.length > 0 && place && findLine(comment.exercise, place.file, place.end_line);
   const where = place && (isAtLine ? describePlace(place) : `${place.file}, ${describePlace(place)}`);
   const when = comment.isPending ? "not saved yet" : comment.time && formatTime(comment.time);
-  const member = comment.is_for_one_member && describeMember(comment.id);
   const carrier = comment.author && `carried over by ${comment.marker}`;
-  const facts = [member, criterion?.title, criterion?.is_undisclosed && "not shown to students", where, carrier, when];
+  const facts = [criterion?.title, criterion?.is_undisclosed && "not shown to students", where, carrier, when];
 
   return h(isMine(comment) ? "article.card.comment.mine" : "article.card.comment", {},
     h("header", {},

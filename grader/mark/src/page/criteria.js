@@ -9,7 +9,7 @@ import { comments, pointsEdit, savePoints, startOf, toggleDeduction, usesOf, wit
 import { save } from "./outbox.js";
 import { isTypingPoints, renderPointsField } from "./points.js";
 import { selection } from "./selection.js";
-import { activeCriterion, describeMember, findCriterion, isMine, isOverruled, marksOf, on, state, takenCriteria, titleOf } from "./state.js";
+import { activeCriterion, findCriterion, isMine, isOverruled, marksOf, on, state, takenCriteria, titleOf } from "./state.js";
 import { offerUndo, remember } from "./undo.js";
 
 const isMissing = (criterion) => marksOf(criterion).stage === "missing";
@@ -54,7 +54,7 @@ function giveFullMarks(criterion) {
  */
 export function fillInFullMarks() {
   const criterion = activeCriterion();
-  const ofOther = marksOf(criterion).given.find((given) => !isMine(given) && !given.is_for_one_member);
+  const ofOther = marksOf(criterion).given.find((given) => !isMine(given));
 
   if (startOf(criterion) !== null || hasDeducted(criterion)) {
     toast(`${titleOf(criterion)} keeps the points that you gave.`);
@@ -117,12 +117,11 @@ function renderDeduction(deduction) {
     h("button.quiet.change", change, "Edit"));
 }
 
-function renderMarkerRow({ marker, row, is_for_one_member, time, points, problem, overruled_by }) {
+function renderMarkerRow({ marker, time, points, problem, overruled_by }) {
   const call = (name) => (name === state.class.marker ? "you" : name);
   const isVoid = overruled_by.length > 0;
   const overruling = isVoid && `overruled by ${overruled_by.map(call).join(", ")}`;
-  const facts = [is_for_one_member && describeMember(row), overruling || (time && formatTime(time))];
-  const remark = facts.filter(Boolean).join(", ");
+  const remark = overruling || formatTime(time);
   return h("li", {},
     h("span", {}, isMine({ marker }) ? "You" : marker, h("small.faint", {}, ` ${remark}`)),
     h(isVoid ? "strong.overruled" : "strong", {}, `${points ?? "?"}`),
@@ -138,21 +137,19 @@ function renderGiven(criterion, { stage, given }) {
   if (stage !== "disputed") return h("div.given", {}, h("ul", {}, rows));
 
   const mine = given.find(isMine);
-  const canBeOverruled = (entry) => !isMine(entry) && !entry.is_for_one_member && entry.overruled_by.length === 0;
+  const canBeOverruled = (entry) => !isMine(entry) && entry.overruled_by.length === 0;
   const hasRival = given.some((entry) => canBeOverruled(entry) && entry.points !== mine?.points);
-  const hasMemberRow = given.some((entry) => entry.is_for_one_member);
   const overrule = () => save({ kind: "overrule", criterion: criterion.name });
   return h("div.given.disputed", {},
     h("p", {}, "The points differ, so the student waits."),
     h("ul", {}, rows),
-    hasMemberRow && h("p", {}, h("small", {}, "The points of a single member can be changed only in the sheet.")),
     mine && h("footer", {},
       hasRival && h("button", { "onclick": overrule, "data-focus": `keep ${criterion.name}` }, "Keep mine"),
       h("button", { "onclick": () => withdraw(criterion), "data-focus": `withdraw ${criterion.name}` }, "Withdraw mine")));
 }
 
 function describeScore({ stage, points }) {
-  // The members of a team may have different points in the sheet.
+  // The members of a team may have different points, if different attempts count for them.
   if (stage === "marked") return `${points ?? "various"}`;
   return stage === "disputed" ? "?" : "–";
 }

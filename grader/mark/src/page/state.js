@@ -82,9 +82,3 @@ export const isMine = (entry) => entry.marker === state.class.marker;
 export function nameOf(student) {
   return state.settings.hideNames ? student.alias : (student.name ?? student.alias);
 }
-
-/** Says which member of the team has the sheet's row or comment with this `key`. */
-export function describeMember(key) {
-  const name = !state.settings.hideNames && state.review.member_names[key];
-  return `for ${name || "one member"}`;
-}

@@ -3,8 +3,8 @@
 use std::fs;
 
 use super::{Site, broken, source};
+use crate::support::Marker;
 
-const SHEET: &str = "class/hand-marks.csv";
 const RUBRIC: &str = "exercise = 'ex26'
 budget_limits = { 'budget/vector-growth' = 2.5 }
 [penalties]
@@ -33,10 +33,11 @@ fn class() -> Site {
     site
 }
 
-fn edit(site: &Site, old: &str, new: &str) {
-    let text = site.read(SHEET);
-    assert!(text.contains(old), "{text}");
-    site.write(SHEET, text.replace(old, new));
+fn give(site: &Site, students: &[&str], points: f64) {
+    let marker = Marker::open(&site.path("class"));
+    for student in students {
+        marker.give(student, points, 20);
+    }
 }
 
 fn marks(site: &Site) -> String {
@@ -82,19 +83,10 @@ fn marks_are_awaited_then_applied_and_exported() {
         site.read("class/index.html")
             .contains("awaiting hand marks")
     );
+    assert!(!site.path("class/hand-marks.csv").exists());
 
-    edit(&site, "ada,,ada,,,", "ada,,ada,,21,");
-    let written = site.read(SHEET);
-    for command in ["rescore class", "rescore class --apply"] {
-        let listed = site.run(command).expect(0).stdout;
-        assert!(
-            listed.contains("row 2, column E (`ex26/design (max 20)`)"),
-            "{listed}"
-        );
-    }
-    assert_eq!(site.read(SHEET), written);
-
-    edit(&site, "21,", "\"17,5\",Clear <types>");
+    give(&site, &["ada"], 17.5);
+    Marker::open(&site.path("class")).comment("ada", "Clear <types>");
     site.write(
         "book.csv",
         "Student,ID,SIS Login ID,Section,Lab (1)\nPoints Possible,,,,100\nA,7,ada,A,\nB,8,bob,A,\n",
@@ -119,38 +111,23 @@ fn marks_are_awaited_then_applied_and_exported() {
             && !report.contains("Automatic")
     );
 
-    edit(&site, "cy\",,,\n", "cy\",,12,\ncy,,,,14,\n");
-    edit(&site, "dee,,dee,,,", "dee,,dee,,3,");
-    let filled = site.read(SHEET);
+    give(&site, &["bob"], 12.0);
+    give(&site, &["dee"], 3.0);
     site.run("rescore class --apply").expect(0);
-    let all = "graded|17.50 graded|12.00 graded|14.00 graded|3.00";
-    assert_eq!((&*marks(&site), &site.read(SHEET)), (all, &filled));
+    let all = "graded|17.50 graded|12.00 graded|12.00 graded|3.00";
+    assert_eq!(marks(&site), all);
 
-    // Neither an old copy of the sheet, nor its loss, nor restoring a state loses a cell.
-    site.write(SHEET, written.replace("21", "17.5"));
-    assert!(
-        site.run("rescore class --apply")
-            .expect(2)
-            .stderr
-            .contains("team red ex26/design: 12 -> none")
-    );
-    fs::remove_file(site.path(SHEET)).unwrap();
-    site.run("rescore class --apply").expect(0);
-    assert_eq!((&*marks(&site), &site.read(SHEET)), (all, &filled));
+    // Restoring a state loses no entry of a marker.
     site.run("history class --restore 1").expect(0);
     assert_eq!(marks(&site), "awaiting| awaiting| awaiting| absent|");
-    assert_eq!(site.read(SHEET), filled);
-    assert!(
-        site.read("class/restored-hand-marks.csv")
-            .contains("ada,,ada,,,\n")
-    );
+    site.run("rescore class --apply").expect(0);
+    assert_eq!(marks(&site), all);
 }
 
 #[test]
 fn hand_marks_do_not_pass_to_other_work() {
     let site = class();
-    edit(&site, ",,,\n", ",,10,\n");
-    let filled = site.read(SHEET);
+    give(&site, &["ada", "bob", "dee"], 10.0);
     site.submit("ada", &broken(3));
     site.submit("eve", &broken(1));
     site.write("roster.csv", site.read("roster.csv") + "eve,\n");
@@ -159,17 +136,15 @@ fn hand_marks_do_not_pass_to_other_work() {
         .expect(0)
         .stdout;
     assert!(
-        listed.contains("the points in row 2 of hand-marks.csv are for attempt 1, but attempt 2"),
+        listed.contains("ex26 has changed since it was marked"),
         "{listed}"
     );
     assert_eq!(
         marks(&site),
         "awaiting| graded|10.00 graded|10.00 graded|10.00 awaiting|"
     );
-    let extended = filled.replace("(state 1)", "(state 2)") + "eve,,eve,,,\n";
-    assert_eq!(site.read(SHEET), extended);
 
-    edit(&site, "ada,,ada,,", "ada,,ada,2,");
+    give(&site, &["ada"], 10.0);
     site.run("rescore class --apply").expect(0);
     assert!(marks(&site).starts_with("graded|10.00"));
 }
@@ -177,40 +152,22 @@ fn hand_marks_do_not_pass_to_other_work() {
 #[test]
 fn changed_answer_is_another_attempt_and_points_wait_for_it() {
     let site = class();
-    edit(&site, ",,,\n", ",,10,\n");
+    give(&site, &["ada", "bob", "dee"], 10.0);
     site.run("rescore class --apply").expect(0);
 
     // A file that a tool made is no work of the student's.
     site.write("in/red/ex26/target/log.txt", "Compiling");
     site.write("in/ada/ex26/ANSWER.md", "A better answer.");
     let listed = site.run("cohort in -o class").expect(0).stdout;
-    assert!(
-        listed.contains("writing 2 in the row's `attempt`"),
-        "{listed}"
-    );
+    assert!(listed.contains("so its points wait"), "{listed}");
     assert_eq!(
         marks(&site),
         "awaiting| graded|10.00 graded|10.00 graded|10.00"
     );
 
-    edit(&site, "ada,,ada,,", "ada,,ada,2,");
+    give(&site, &["ada"], 10.0);
     site.run("rescore class --apply").expect(0);
     assert!(marks(&site).starts_with("graded|10.00"));
-}
-
-#[test]
-fn lost_leading_zero_undoes_nothing() {
-    let site = Site::new();
-    site.write("rubrics/ex26.toml", RUBRIC);
-    site.submit("0429", &broken(1));
-    site.run("cohort in -o class -e ex26 --rubrics rubrics")
-        .expect(0);
-
-    for id in ["0429", "429"] {
-        site.write(SHEET, format!("id,ex26/design (max 20)\n{id},12\n"));
-        site.run("rescore class --apply").expect(0);
-        assert_eq!(marks(&site), "graded|12.00");
-    }
 }
 
 #[test]

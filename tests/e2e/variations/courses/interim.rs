@@ -3,7 +3,7 @@
 use std::fs;
 
 use super::{Example, MANIFEST, course};
-use crate::support::{assert_contains, command, finish};
+use crate::support::{Marker, assert_contains, command, finish};
 use moulinette_moodle::testing::{Site, StandIn, TOKEN};
 
 const SETTINGS: &str = "[tests]\nsecret = ['tests/more.rs']
@@ -149,7 +149,12 @@ fn only_the_final_report_has_private_results() {
     assert_eq!(other, interim);
 
     // Neither hand marks nor grades reach a student before the due date.
-    edit_class(&example, "hand-marks.csv", ",,\n", ",17,Tidy work\n");
+    let marker = Marker::open(&example.path().join("class"));
+    for student in ["user-11", "user-12"] {
+        marker.give(student, 17.0, 20);
+        marker.comment(student, "Tidy work");
+    }
+    example.run("rescore class --apply").expect(0);
     sync(&example, &moodle, &["--grades", "--apply"]);
     assert_eq!(read_report(&moodle, 11), interim);
 

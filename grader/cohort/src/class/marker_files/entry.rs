@@ -6,7 +6,6 @@ use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
 use crate::StudentId;
-use crate::disk::layout::HAND_MARKS;
 use crate::disk::storage::Format;
 use moulinette_model::comment::Place;
 use moulinette_model::ids::{CriterionId, ExerciseId};
@@ -24,23 +23,12 @@ pub struct MarkerName(String);
 
 /// The error for a text that is not a [`MarkerName`].
 #[derive(Debug, thiserror::Error)]
-pub enum InvalidName {
-    /// The text is not safe as the name of a folder.
-    #[error(
-        "a marker's name has up to {MAX_NAME_BYTES} letters and digits, and may have `.-_@+` between them"
-    )]
-    Unsafe,
-    /// The text is the name under which the sheet gives its marks.
-    #[error("`{HAND_MARKS}` is the name of the sheet; choose another name")]
-    Reserved,
-}
+#[error(
+    "a marker's name has up to {MAX_NAME_BYTES} letters and digits, and may have `.-_@+` between them"
+)]
+pub struct InvalidName;
 
 impl MarkerName {
-    /// Returns the name of the sheet `hand-marks.csv` as a marker. No person can have this name.
-    pub(crate) fn of_sheet() -> Self {
-        Self(HAND_MARKS.to_owned())
-    }
-
     /// Returns the name as text.
     pub(crate) fn as_str(&self) -> &str {
         &self.0
@@ -53,10 +41,7 @@ impl FromStr for MarkerName {
     fn from_str(text: &str) -> Result<Self, InvalidName> {
         let has_safe_characters = StudentId::new(text).as_str() == text;
         if !has_safe_characters || !(1..=MAX_NAME_BYTES).contains(&text.len()) {
-            return Err(InvalidName::Unsafe);
-        }
-        if text == HAND_MARKS {
-            return Err(InvalidName::Reserved);
+            return Err(InvalidName);
         }
         Ok(Self(text.to_owned()))
     }
@@ -66,15 +51,11 @@ impl TryFrom<String> for MarkerName {
     type Error = InvalidName;
 
     fn try_from(text: String) -> Result<Self, InvalidName> {
-        // A comment that was carried over from the sheet is stored with the sheet as its author.
-        if text == HAND_MARKS {
-            return Ok(Self::of_sheet());
-        }
         text.parse()
     }
 }
 
-/// One action of a marker: a line of a marker's file, or a filled cell of the sheet.
+/// One action of a marker: a line of a marker's file.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub(crate) struct Entry {
     pub(crate) format: Format,
@@ -95,24 +76,6 @@ pub(crate) struct Entry {
     /// overrules, replaces or otherwise deals with.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(crate) replaces: Vec<String>,
-    /// The entry's origin in the sheet, or `None` for a line of a marker's file.
-    #[serde(skip)]
-    pub(crate) sheet_origin: Option<SheetOrigin>,
-}
-
-/// The row of `hand-marks.csv` from which an [`Entry`] was read.
-#[derive(Debug, Clone)]
-pub(crate) struct SheetOrigin {
-    /// The number of the row, as a spreadsheet shows it.
-    pub(crate) row: usize,
-    /// The number in the row's column `attempt`, if any.
-    pub(crate) attempt: Option<usize>,
-    /// Whether the row is for one member of a team, and not for the whole team.
-    pub(crate) is_for_one_member: bool,
-    /// Whether the row's student or team has other filled rows, which are for other attempts.
-    pub(crate) is_one_of_several: bool,
-    /// Further versions that the entry is for, besides [`Entry::version`].
-    pub(crate) other_versions: Vec<String>,
 }
 
 /// The effect of an [`Entry`].
@@ -189,7 +152,7 @@ pub(crate) struct Definition {
 #[derive(Debug, Default)]
 pub(crate) struct History {
     pub(crate) entries: Vec<Entry>,
-    /// A message for each line of a file, and each row of the sheet, that cannot be used.
+    /// A message for each line of a file that cannot be used.
     pub(crate) problems: Vec<String>,
 }
 
@@ -211,46 +174,12 @@ impl Entry {
             exercise: exercise.clone(),
             action,
             replaces: Vec::new(),
-            sheet_origin: None,
         }
     }
 
     /// Returns the name by which other entries refer to this entry: `MARKER/ID`.
     pub(crate) fn reference(&self) -> String {
         format!("{}/{}", self.marker, self.id)
-    }
-
-    /// Returns the versions of the uploads that the entry is for.
-    pub(crate) fn versions(&self) -> Vec<&str> {
-        let mut versions = vec![self.version.as_str()];
-        if let Some(origin) = &self.sheet_origin {
-            versions.extend(origin.other_versions.iter().map(String::as_str));
-        }
-        versions
-    }
-
-    /// Returns the time of writing, or `None` for a cell of the sheet, which records no times.
-    pub(crate) fn known_time(&self) -> Option<Timestamp> {
-        self.sheet_origin.is_none().then_some(self.time)
-    }
-
-    /// Returns the number of the sheet's row that has the entry, if the entry is from the sheet.
-    pub(crate) fn row(&self) -> Option<usize> {
-        self.sheet_origin.as_ref().map(|origin| origin.row)
-    }
-
-    /// Returns whether the entry is from the sheet's row for one member of a team.
-    pub(crate) fn is_for_one_member(&self) -> bool {
-        let origin = self.sheet_origin.as_ref();
-        origin.is_some_and(|origin| origin.is_for_one_member)
-    }
-}
-
-impl SheetOrigin {
-    /// Returns whether the row is kept for one attempt: it names the attempt, or its owner's other
-    /// attempts have rows of their own.
-    pub(crate) fn is_for_one_attempt(&self) -> bool {
-        self.attempt.is_some() || self.is_one_of_several
     }
 }
 

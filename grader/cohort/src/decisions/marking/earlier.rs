@@ -185,7 +185,7 @@ impl<'a> Standing<'a> {
             let is_part_of_points = copied_points.contains(&reference);
 
             // Skip a comment that no longer waits, unless the copied points need its deduction.
-            if !is_part_of_points && self.is_settled(group, entry, remark) {
+            if !is_part_of_points && self.is_reviewed(entry) {
                 continue;
             }
 

@@ -104,8 +104,8 @@ impl Marking {
         let files = MarkerFiles::read_for(dir, Some(student))?;
         let store = self.store(&files);
 
-        // An edit is for the whole team, and is saved once even if it is sent twice.
-        let history = store.team_history(student);
+        // An edit is saved once even if it is sent twice.
+        let history = store.history(student);
         if history.find(marker, id).is_some() {
             return Ok(());
         }

@@ -63,7 +63,7 @@ impl<'a> Standing<'a> {
 
         let mut comparer = WorkComparer::new(class);
         for entry in &history.entries {
-            if comparer.is_unchanged(Some(&entry.exercise), &entry.versions(), version)? {
+            if comparer.is_unchanged(Some(&entry.exercise), &[&entry.version], version)? {
                 let tally = standing.current.entry(&entry.exercise).or_default();
                 tally.entries.push(entry);
             } else {
@@ -79,10 +79,10 @@ impl<'a> Standing<'a> {
             group.attempt = index.map(|index| index + 1);
         }
 
-        // Put the newest group first. The sheet records no times, so the order of the attempts
+        // Put the newest group first. Markers' clocks may differ, so the order of the attempts
         // decides before the times of the entries.
         standing.other_work.sort_by_key(|group| {
-            let times = group.tally.entries.iter().filter_map(|it| it.known_time());
+            let times = group.tally.entries.iter().map(|entry| entry.time);
             (group.attempt, times.max())
         });
         standing.other_work.reverse();
@@ -98,7 +98,7 @@ impl<'a> Standing<'a> {
         let exercise = &entry.exercise;
         for group in &mut self.other_work {
             if group.exercise == exercise
-                && comparer.is_unchanged(Some(exercise), &entry.versions(), group.version)?
+                && comparer.is_unchanged(Some(exercise), &[&entry.version], group.version)?
             {
                 group.tally.entries.push(entry);
                 return Ok(());
@@ -148,7 +148,7 @@ impl<'a> Standing<'a> {
             Stage::Disputed
         } else if let Some(obstacle) = first_obstacle {
             obstacle.stage()
-        } else if other_work.any(|group| !self.waiting_points(group, criterion).is_empty()) {
+        } else if other_work.any(|group| self.has_waiting_points_for(group, criterion)) {
             Stage::Outdated
         } else if distinct_points.len() == 1 {
             Stage::Marked
@@ -189,41 +189,8 @@ impl<'a> Standing<'a> {
     /// over to the current upload or dismiss.
     pub(super) fn waiting_comments(&self, group: &OtherWork<'a>) -> Vec<(&'a Entry, &'a Remark)> {
         let mut comments = group.tally.comments();
-        comments.retain(|(entry, remark)| !self.is_settled(group, entry, remark));
+        comments.retain(|(entry, _)| !self.is_reviewed(entry));
         comments
-    }
-
-    /// Returns whether a comment on other work needs no more attention, as when a marker has
-    /// carried it over or dismissed it. `entry` is in `group`, and `remark` is its content.
-    pub(super) fn is_settled(&self, group: &OtherWork<'a>, entry: &Entry, remark: &Remark) -> bool {
-        self.is_reviewed(entry) || self.explains_other_attempt(group, entry, remark)
-    }
-
-    /// Returns whether a comment is in the sheet's row for another attempt, while the current
-    /// upload has points of its own for the comment's criterion.
-    ///
-    /// The row is then meant to stay, because the other attempt may still count in a term.
-    fn explains_other_attempt(
-        &self,
-        group: &OtherWork<'a>,
-        entry: &Entry,
-        remark: &Remark,
-    ) -> bool {
-        let (Some(origin), Some(criterion)) = (&entry.sheet_origin, &remark.criterion) else {
-            return false;
-        };
-        let is_row_for_attempt = origin.is_for_one_attempt() && group.attempt.is_some();
-        if !is_row_for_attempt {
-            return false;
-        }
-
-        let Some(current) = self.current.get(group.exercise) else {
-            return false;
-        };
-        let current_points = current.assessments(criterion);
-        current_points
-            .iter()
-            .any(|it| it.sheet_row() != Some(origin.row))
     }
 
     /// Returns the entries in `group` that give points for `criterion` on other work, and that
@@ -241,38 +208,28 @@ impl<'a> Standing<'a> {
         entries.filter(|entry| !self.is_reviewed(entry)).collect()
     }
 
-    /// Returns the entries in `group` whose points for `criterion` wait, because the current upload
-    /// has no points to take their place. The criterion then gives no points.
-    fn waiting_points(&self, group: &OtherWork<'a>, criterion: &ManualCriterion) -> Vec<&'a Entry> {
-        let current = self.current_assessments(criterion);
-
-        // New points for the whole team do not take the place of one member's own points.
-        let is_replaced = |entry: &Entry| {
-            let mut current = current.iter();
-            current.any(|new| new.is_for_one_member() || !entry.is_for_one_member())
-        };
-        let mut entries = self.unreviewed_points(group, criterion);
-        entries.retain(|entry| !is_replaced(entry));
-        entries
+    /// Returns whether the points for `criterion` in `group` wait, because the current upload has
+    /// no points to take their place. The criterion then gives no points.
+    fn has_waiting_points_for(&self, group: &OtherWork<'a>, criterion: &ManualCriterion) -> bool {
+        let is_unmarked = self.current_assessments(criterion).is_empty();
+        is_unmarked && !self.unreviewed_points(group, criterion).is_empty()
     }
 
-    /// Returns the entries in `group` whose points wait, for all criteria.
-    pub(super) fn all_waiting_points(&self, group: &OtherWork<'a>) -> Vec<&'a Entry> {
-        let criteria = self.rules.criteria.iter();
-        criteria
-            .flat_map(|criterion| self.waiting_points(group, criterion))
-            .collect()
+    /// Returns whether the points for any criterion in `group` wait.
+    pub(super) fn has_waiting_points(&self, group: &OtherWork<'a>) -> bool {
+        let mut criteria = self.rules.criteria.iter();
+        criteria.any(|criterion| self.has_waiting_points_for(group, criterion))
     }
 
     /// Returns whether a marker must still deal with `group`, the entries on other work: the group
     /// has points or comments that wait.
     pub(super) fn is_open(&self, group: &OtherWork<'a>) -> bool {
-        !self.waiting_comments(group).is_empty() || !self.all_waiting_points(group).is_empty()
+        !self.waiting_comments(group).is_empty() || self.has_waiting_points(group)
     }
 
     /// Returns whether a marker has carried `entry` over to newer work or dismissed the entry, and
     /// has not taken that back.
-    fn is_reviewed(&self, entry: &Entry) -> bool {
+    pub(super) fn is_reviewed(&self, entry: &Entry) -> bool {
         let reference = entry.reference();
         self.history.entries.iter().any(|other| {
             let is_review = matches!(other.action, Action::Review);

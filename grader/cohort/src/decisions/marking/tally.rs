@@ -44,22 +44,20 @@ pub(super) struct Start {
     pub(super) marked_maximum: Points,
 }
 
-/// Each marker's starting points and deductions for one criterion. The key is the marker's name,
-/// with the row's number if the marker is the sheet. Two rows for the same work can disagree just
-/// as two people can.
-type Assessments<'a> = BTreeMap<(&'a MarkerName, Option<usize>), Assessment<'a>>;
+/// Each marker's starting points and deductions for one criterion, by the marker's name.
+type Assessments<'a> = BTreeMap<&'a MarkerName, Assessment<'a>>;
 
 /// A reason why one marker's [`Assessment`] of a criterion gives no points. The message ends with
 /// the remedy.
 #[derive(Debug, thiserror::Error)]
 pub(super) enum Obstacle {
     #[error(
-        "they are out of {marked_maximum}, but the rubric now gives {current_maximum}; {remedy}"
+        "they are out of {marked_maximum}, but the rubric now gives {current_maximum}; give them \
+         again"
     )]
     OtherMaximum {
         marked_maximum: Points,
         current_maximum: Points,
-        remedy: String,
     },
     #[error(
         "the deduction {name} is out of {marked_maximum}, but the rubric now gives \
@@ -124,8 +122,7 @@ impl<'a> Tally<'a> {
     pub(super) fn assessments(&self, criterion: &CriterionId) -> Vec<Assessment<'a>> {
         let mut assessments = Assessments::new();
 
-        // A marker's last entry replaces or withdraws the earlier points. Each row of the sheet
-        // counts as a separate marker.
+        // A marker's last entry replaces or withdraws the earlier points.
         for &entry in &self.entries {
             if let Action::Points {
                 criterion: id,
@@ -134,7 +131,7 @@ impl<'a> Tally<'a> {
             } = &entry.action
                 && id == criterion
             {
-                let assessment = assessments.entry((&entry.marker, entry.row())).or_default();
+                let assessment = assessments.entry(&entry.marker).or_default();
                 assessment.entries = vec![entry];
                 assessment.start = start.map(|points| Start {
                     points,
@@ -148,7 +145,7 @@ impl<'a> Tally<'a> {
             if let Some(deduction) = &remark.deduction
                 && remark.criterion.as_ref() == Some(criterion)
             {
-                let assessment = assessments.entry((&entry.marker, entry.row())).or_default();
+                let assessment = assessments.entry(&entry.marker).or_default();
                 assessment.deductions.insert(deduction);
                 assessment.entries.push(entry);
             }
@@ -172,7 +169,7 @@ impl<'a> Tally<'a> {
         let mut overruler_by_reference = BTreeMap::new();
         for &entry in &self.entries {
             if matches!(&entry.action, Action::Overrule { criterion: id } if id == criterion)
-                && let Some(assessment) = assessments.get_mut(&(&entry.marker, entry.row()))
+                && let Some(assessment) = assessments.get_mut(&entry.marker)
             {
                 assessment.entries.push(entry);
                 for reference in &entry.replaces {
@@ -216,18 +213,8 @@ impl<'a> Assessment<'a> {
         &self.entries[0].marker
     }
 
-    /// Returns the number of the row that has the points, if the marker is the sheet.
-    pub(super) fn sheet_row(&self) -> Option<usize> {
-        self.entries[0].row()
-    }
-
     pub(super) fn is_overruled(&self) -> bool {
         !self.overruled_by.is_empty()
-    }
-
-    /// Returns whether the points are from the sheet's row for one member of a team.
-    pub(super) fn is_for_one_member(&self) -> bool {
-        self.entries[0].is_for_one_member()
     }
 
     /// Returns the marker's points for the criterion: the starting points plus all bonuses and
@@ -269,28 +256,19 @@ impl<'a> Assessment<'a> {
             return Ok(start.points);
         }
 
-        let remedy = match self.sheet_row() {
-            Some(_) => {
-                format!("convert them, and end their heading with `(max {current_maximum})`")
-            }
-            None => "give them again".to_owned(),
-        };
         Err(Obstacle::OtherMaximum {
             marked_maximum: start.marked_maximum,
             current_maximum,
-            remedy,
         })
     }
 
     /// Returns this marker's points for `criterion` in the form that the marking page shows.
     pub(super) fn describe(&self, criterion: &ManualCriterion, rules: &Rules) -> Given {
         let points = self.points(criterion, rules);
-        let times = self.entries.iter().filter_map(|entry| entry.known_time());
+        let times = self.entries.iter().map(|entry| entry.time);
         Given {
             marker: self.marker().clone(),
-            sheet_row: self.sheet_row(),
-            is_for_one_member: self.is_for_one_member(),
-            time: times.max(),
+            time: times.max().expect("an assessment has an entry"),
             start: self.start.map(|start| start.points),
             problem: points.as_ref().err().map(Obstacle::to_string),
             needs_page: matches!(points, Err(Obstacle::UnknownPreparedDeduction { .. })),

@@ -44,7 +44,7 @@ pub enum Stage {
     /// The points were given for another version of the work, or when the criterion had another
     /// maximum.
     Outdated,
-    /// The markers' points differ, or a line or row that may hold points cannot be read.
+    /// The markers' points differ, or a line that may hold points cannot be read.
     Disputed,
 }
 
@@ -57,8 +57,7 @@ pub struct Marks {
     pub comments: Vec<Comment>,
     /// The marks on other work that nobody has carried over or dismissed.
     pub earlier: Vec<Earlier>,
-    /// A message for each line of a marker's file, and each row of the sheet, that cannot be used.
-    /// That includes the row of one member of a team, while the row waits.
+    /// A message for each line of a marker's file that cannot be used.
     pub problems: Vec<String>,
 }
 
@@ -69,7 +68,7 @@ pub struct CriterionMarks {
     pub stage: Stage,
     /// The agreed points, if the stage is [`Stage::Marked`].
     pub points: Option<Points>,
-    /// The points of each marker, including the sheet.
+    /// The points of each marker.
     pub given: Vec<Given>,
 }
 
@@ -78,13 +77,8 @@ pub struct CriterionMarks {
 pub struct Given {
     /// The marker who gave the points.
     pub marker: MarkerName,
-    /// The number of the row that has the points, if the marker is the sheet.
-    #[serde(rename = "row")]
-    pub sheet_row: Option<usize>,
-    /// Whether the points are from the sheet's row for one member of a team.
-    pub is_for_one_member: bool,
-    /// The time of the marker's last change to the points. The sheet records no times.
-    pub(super) time: Option<Timestamp>,
+    /// The time of the marker's last change to the points.
+    pub(super) time: Timestamp,
     /// The starting points, if the marker set any. They default to the criterion's maximum.
     pub(super) start: Option<Points>,
     /// The starting points minus the marker's deductions, or `None` if there is a `problem`.
@@ -108,10 +102,8 @@ pub struct Comment {
     /// The marker who originally wrote the comment, if `marker` only copied the comment from
     /// earlier work. `marker` cannot edit such a comment.
     pub(crate) author: Option<MarkerName>,
-    /// Whether the comment is from the sheet's row for one member of a team.
-    pub is_for_one_member: bool,
-    /// The time of the last change to the comment. The sheet records no times.
-    pub(super) time: Option<Timestamp>,
+    /// The time of the last change to the comment.
+    pub(super) time: Timestamp,
     /// The exercise that the comment is about.
     pub(super) exercise: ExerciseId,
     /// The name of the criterion that the comment is about, if any.
@@ -132,8 +124,7 @@ impl Comment {
             id: remark.comment.clone(),
             marker: entry.marker.clone(),
             author: remark.author.clone(),
-            is_for_one_member: entry.is_for_one_member(),
-            time: entry.known_time(),
+            time: entry.time,
             exercise: exercise.clone(),
             criterion: criterion.map(|id| format!("{exercise}/{id}")),
             place: remark.place.clone(),

@@ -2,45 +2,39 @@
 
 use std::collections::BTreeMap;
 
-use super::lms::{Lms, STUDENTS};
+use super::lms::{Delivery, Lms, STUDENTS};
 use super::runs::{Directory, Plan};
-use crate::disk::sheet::Sheet;
+use crate::Student;
+use crate::class::marker_files::entry::{Action, Entry};
+use crate::class::marker_files::{MarkerFiles, files_about};
 use crate::model_test::Dice;
+use moulinette_model::points::Points;
+use moulinette_score::testing::exercise_id;
 
-const SHEET: &str = "class/hand-marks.csv";
 const ADJUSTMENTS: &str = "class/adjustments.toml";
-/// The columns of the sheet that moulinette writes.
-const ID: usize = 0;
-const TEAM: usize = 1;
-const ATTEMPT: usize = 3;
-const POINTS: usize = 4;
-/// The ID of no work that is ever handed in.
-const UNSEEN: u32 = 0;
 
 /// A student's line in the outputs of the last run.
 #[derive(Debug, Clone, Default)]
 struct Shown {
-    team: String,
+    student: Student,
     /// The IDs of the works, in the order of the attempts.
     attempts: Vec<u32>,
     /// The number of the attempt that counts.
     counted: Option<usize>,
 }
 
-#[derive(Debug, Clone, Copy)]
-struct Cell {
-    hundredths: u32,
-    maximum: u32,
+#[derive(Debug)]
+struct HandMark {
+    /// The name of the team, or the ID of a student without a team.
+    owner: String,
+    action: Action,
     /// The work that was marked. There is none for an absentee.
     work: Option<u32>,
 }
 
-/// A copy of the sheet, with the outputs that its holder has.
+/// The class as a marker sees it.
 #[derive(Clone, Default)]
-struct Copy {
-    text: String,
-    /// By the column and the text that name the owner of the row.
-    cells: BTreeMap<(usize, String), Cell>,
+struct View {
     shown: BTreeMap<String, Shown>,
     maximum: u32,
 }
@@ -65,13 +59,11 @@ impl Adjustment {
 
 #[derive(Default)]
 pub struct Desk {
-    current: Copy,
-    kept: Option<Copy>,
-    /// The cells of the last run.
-    applied: BTreeMap<(usize, String), Cell>,
+    current: View,
+    /// An earlier copy of the class, in which the marker may go on working.
+    kept: Option<View>,
+    hand_marks: Vec<HandMark>,
     adjustments: Vec<Adjustment>,
-    /// The owner of the row that was marked last.
-    last_owner: (usize, String),
     /// Makes all points differ.
     counter: u32,
 }
@@ -89,14 +81,12 @@ impl Desk {
     /// Reads the outputs of a run, in which the criterion has this `maximum`.
     pub fn look_at(&mut self, class: &Directory, maximum: u32) {
         let state = &class.state;
-        self.current.text = class.fixture.read(SHEET);
         self.current.maximum = maximum;
-        self.applied.clone_from(&self.current.cells);
 
         for student in &state.students {
             let uploads = student.attempts.iter().map(|it| state.upload_of(it));
             let shown = Shown {
-                team: student.team.clone(),
+                student: student.clone(),
                 attempts: uploads
                     .map(|upload| class.works[&upload.version()])
                     .collect(),
@@ -107,10 +97,6 @@ impl Desk {
     }
 
     pub fn save(&self, class: &Directory, scale: u32) {
-        if !self.current.text.is_empty() {
-            class.fixture.write(SHEET, &self.current.text);
-        }
-
         let mut text = String::new();
         for adjustment in &self.adjustments {
             let (key, name) = &adjustment.subject;
@@ -120,11 +106,7 @@ impl Desk {
     }
 
     pub fn keep_copy(&mut self) {
-        // Bringing back the number of an attempt that exists by then would confirm it.
-        let mut cells = self.current.cells.values();
-        if cells.all(|cell| cell.work != Some(UNSEEN)) {
-            self.kept = Some(self.current.clone());
-        }
+        self.kept = Some(self.current.clone());
     }
 
     /// Goes on with the copy that was kept, if there is one. Without one, keeps one.
@@ -137,123 +119,28 @@ impl Desk {
         true
     }
 
-    /// Gives points to `student` or to their team. A careful marker never repeats a value.
-    pub fn mark(&mut self, student: &str, is_careful: bool, dice: &mut Dice) -> String {
-        let copy = &mut self.current;
-        let mut sheet = copy.sheet();
-        let mut shown = &copy.shown[student];
-
-        let mut owner = (ID, student.to_owned());
-        let is_for_team = !copy.cells.contains_key(&owner) && dice.below(4) > 0;
-        if is_for_team && !shown.team.is_empty() {
-            owner = (TEAM, shown.team.clone());
-            let mut members = copy.shown.values().filter(|other| other.team == shown.team);
-            let first = members.find(|member| !member.attempts.is_empty());
-            shown = first.unwrap_or(shown);
-        }
-
-        // The points stay whole hundredths, and distinct, when they are doubled or halved.
-        let maximum = stated_maximum(&sheet).unwrap_or(copy.maximum);
+    /// Gives points to the student `id`, or to their team.
+    pub fn mark(&mut self, class: &Directory, id: &str) -> String {
         self.counter += 1;
-        let mut hundredths = (20 * self.counter + 1) * maximum / 10;
-        if !is_careful && dice.below(6) == 0 {
-            hundredths = 0;
-        }
-        let mut cell = Cell {
-            hundredths,
-            maximum,
+        let shown = &self.current.shown[id];
+        let student = &shown.student;
+
+        let action = points(f64::from(self.counter) / 4.0, self.current.maximum);
+        class.append(student, &student.counted_version(), action.clone());
+
+        let owner = if student.team.is_empty() {
+            id
+        } else {
+            &student.team
+        };
+        let mark = HandMark {
+            owner: owner.to_owned(),
+            action,
             work: shown.counted_work(),
         };
-
-        // Writing the value that a cell has already changes nothing.
-        let old = copy.cells.get(&owner);
-        if old.is_some_and(|old| old.hundredths == hundredths) {
-            return String::new();
-        }
-
-        let row = find_row(&mut sheet, &owner);
-        row[POINTS] = show(hundredths);
-        if !row[ATTEMPT].is_empty() || dice.below(6) == 0 {
-            row[ATTEMPT] = shown.counted.map(|it| it.to_string()).unwrap_or_default();
-        }
-
-        // A stale copy that repeats the applied points leaves that decision as it is.
-        if let Some(applied) = self.applied.get(&owner)
-            && applied.hundredths == hundredths
-            && row[ATTEMPT].is_empty()
-        {
-            cell.work = applied.work;
-        }
-        let description = format!("{row:?}: {cell:?}");
-
-        copy.cells.insert(owner.clone(), cell);
-        copy.replace(&sheet);
-        self.last_owner = owner;
+        let description = format!("{mark:?}");
+        self.hand_marks.push(mark);
         description
-    }
-
-    /// Marks `student`, but types more points than there are.
-    pub fn mistype_points(&mut self, student: &str, dice: &mut Dice) -> String {
-        let description = self.mark(student, true, dice);
-        let mut sheet = self.current.sheet();
-        find_row(&mut sheet, &self.last_owner)[POINTS].insert_str(0, "99");
-        self.current.replace(&sheet);
-        description
-    }
-
-    /// Writes the points that were meant, without looking at the work again.
-    pub fn correct_points(&mut self) {
-        let mut sheet = self.current.sheet();
-        for (owner, cell) in &self.current.cells {
-            find_row(&mut sheet, owner)[POINTS] = show(cell.hundredths);
-        }
-        self.current.replace(&sheet);
-    }
-
-    /// Marks `student`, and names an attempt that nobody in their team has yet.
-    pub fn name_next_attempt(&mut self, student: &str, dice: &mut Dice) -> String {
-        let description = self.mark(student, true, dice);
-        let copy = &mut self.current;
-        let team = &copy.shown[student].team;
-        let members = copy.shown.values().filter(|other| other.team == *team);
-        let attempts = members.map(|member| member.attempts.len()).max().unwrap();
-
-        let mut sheet = copy.sheet();
-        find_row(&mut sheet, &self.last_owner)[ATTEMPT] = (attempts + 1).to_string();
-        copy.cells.get_mut(&self.last_owner).unwrap().work = Some(UNSEEN);
-        copy.replace(&sheet);
-        description
-    }
-
-    /// Converts all points to a new `maximum`, and says so in their heading.
-    pub fn convert(&mut self, maximum: u32) {
-        let copy = &mut self.current;
-        let mut sheet = copy.sheet();
-        sheet.header[POINTS] = format!("alpha/design (max {maximum})");
-        for (owner, cell) in &mut copy.cells {
-            cell.hundredths = cell.hundredths * maximum / cell.maximum;
-            cell.maximum = maximum;
-            find_row(&mut sheet, owner)[POINTS] = show(cell.hundredths);
-        }
-        copy.replace(&sheet);
-    }
-
-    /// Saves the sheet as another spreadsheet might: in reverse order, and without needless zeros.
-    pub fn respell(&mut self) {
-        let mut sheet = self.current.sheet();
-        sheet.lines.reverse();
-        for line in &mut sheet.lines {
-            if let Some(whole) = line[POINTS].strip_suffix(".00") {
-                line[POINTS] = whole.to_owned();
-            }
-        }
-        self.current.replace(&sheet);
-    }
-
-    /// Takes the rubric's `maximum` out of the heading of the points.
-    pub fn strip_maximum(&mut self, maximum: u32) {
-        let text = &mut self.current.text;
-        *text = text.replace(&format!(" (max {maximum})"), "");
     }
 
     /// Sets the mark of `student`, or takes points from them or from their team.
@@ -273,7 +160,7 @@ impl Desk {
                 adjustment.change = ("mark", percent);
                 adjustment.works = Vec::from_iter(shown.counted_work());
             }
-            1 if has_teams => adjustment.subject = ("team", shown.team.clone()),
+            1 if has_teams => adjustment.subject = ("team", shown.student.team.clone()),
             _ => {}
         }
 
@@ -282,26 +169,22 @@ impl Desk {
         description
     }
 
-    /// Writes the decisions for a `new` class. Each names a student, and the attempt that its author
-    /// saw. Those for other work, or for another maximum, are left out.
-    pub fn write_anew(&self, new: &Directory, lms: &Lms, plan: Plan) {
-        let mut sheet = "id,attempt,alpha/design\n".to_owned();
-        let mut adjustments = String::new();
+    /// Builds a new class with the same decisions. Each decision names a student, and the attempt
+    /// that its author saw. The decisions for other work are left out.
+    pub fn build_anew(&self, lms: &Lms, plan: Plan) -> Directory {
+        let mut new = Directory::new();
+        new.run(plan, &lms.kept_attempts(), true).unwrap();
 
+        let mut adjustments = String::new();
         for (student, id) in STUDENTS.into_iter().enumerate() {
             let attempts = lms.attempts_of(student);
             // A team of joint authors has whatever name the class gives it.
-            let team = lms.team_of(student).unwrap_or(&self.current.shown[id].team);
+            let team = lms
+                .team_of(student)
+                .unwrap_or(&self.current.shown[id].student.team);
 
-            let cells = &self.current.cells;
-            let own = cells.get(&(ID, id.to_owned()));
-            if let Some(cell) = own.or(cells.get(&(TEAM, team.to_owned())))
-                && (cell.maximum == plan.maximum || cell.hundredths == 0)
-            {
-                for number in numbers(cell.work.as_slice(), &attempts) {
-                    let attempt = number.map(|it| it.to_string()).unwrap_or_default();
-                    sheet += &format!("{id},{attempt},{}\n", show(cell.hundredths));
-                }
+            for owner in [id, team] {
+                self.copy_hand_marks(owner, &new, id, &attempts);
             }
 
             for adjustment in &self.adjustments {
@@ -315,18 +198,56 @@ impl Desk {
             }
         }
 
-        new.fixture.write(SHEET, &sheet);
         new.fixture.write(ADJUSTMENTS, &adjustments);
+        new.run(plan, &Delivery::default(), false).unwrap();
+        new
+    }
+
+    /// Gives the hand marks of `owner` to the student `id` of the `new` class, whose attempts have
+    /// these `works`.
+    fn copy_hand_marks(&self, owner: &str, new: &Directory, id: &str, works: &[u32]) {
+        let student = new.student(id);
+        for mark in self.hand_marks.iter().filter(|mark| mark.owner == owner) {
+            for number in numbers(mark.work.as_slice(), works) {
+                let version = new.state.version_of(student, number);
+                new.append(student, &version, mark.action.clone());
+            }
+        }
     }
 }
 
-impl Copy {
-    fn sheet(&self) -> Sheet {
-        Sheet::parse(self.text.as_bytes()).unwrap()
+impl Directory {
+    pub fn student(&self, id: &str) -> &Student {
+        let mut students = self.state.students.iter();
+        students.find(|student| student.id.as_str() == id).unwrap()
     }
 
-    fn replace(&mut self, sheet: &Sheet) {
-        self.text = String::from_utf8(sheet.render().unwrap()).unwrap();
+    /// Saves a marker's `action` on the work that counts for the student `id`.
+    pub fn mark(&self, id: &str, action: Action) {
+        let student = self.student(id);
+        self.append(student, &student.counted_version(), action);
+    }
+
+    /// Saves a marker's `action` on this `version` of the work of `student`, or of their team.
+    fn append(&self, student: &Student, version: &str, action: Action) {
+        let dir = self.fixture.path("class");
+        let files = MarkerFiles::read_for(&dir, Some(student)).unwrap();
+
+        let marker = "bob".parse().unwrap();
+        let id = files.history(student).entries.len().to_string();
+        let entry = Entry::new(&marker, &id, version, &exercise_id("alpha"), action);
+
+        let file = files_about(student).pop().unwrap();
+        files.append(&dir, &file, &[entry]).unwrap();
+    }
+}
+
+/// Returns the action that gives `start` out of `maximum` points for `alpha/design`.
+pub fn points(start: f64, maximum: u32) -> Action {
+    Action::Points {
+        criterion: "design".parse().unwrap(),
+        start: Some(Points::rounded(start)),
+        maximum: Points::rounded(maximum.into()),
     }
 }
 
@@ -339,24 +260,4 @@ fn numbers(judged: &[u32], attempts: &[u32]) -> Vec<Option<usize>> {
     let numbered = (1..).zip(attempts);
     let kept = numbered.filter(|(_, work)| judged.contains(work));
     kept.map(|(number, _)| Some(number)).collect()
-}
-
-/// Returns the row of `owner`, which is added if need be.
-fn find_row<'a>(sheet: &'a mut Sheet, (column, name): &(usize, String)) -> &'a mut Vec<String> {
-    if let Some(index) = sheet.lines.iter().position(|line| line[*column] == *name) {
-        return &mut sheet.lines[index];
-    }
-    let mut line = vec![String::new(); sheet.header.len()];
-    line[*column].clone_from(name);
-    sheet.lines.push(line);
-    sheet.lines.last_mut().unwrap()
-}
-
-fn stated_maximum(sheet: &Sheet) -> Option<u32> {
-    let (_, rest) = sheet.header[POINTS].split_once("(max ")?;
-    rest.trim_end_matches(')').parse().ok()
-}
-
-fn show(hundredths: u32) -> String {
-    format!("{}.{:02}", hundredths / 100, hundredths % 100)
 }

@@ -1,7 +1,9 @@
-//! Decisions that the sequences leave out: comments, mistakes and choices.
+//! Decisions that the sequences leave out: comments and choices.
 
+use super::desk::points;
 use super::lms::{Delivery, Lms, Source, Work};
 use super::runs::{Directory, Plan};
+use crate::class::marker_files::entry::{Action, Remark};
 use crate::model_test::Dice;
 use crate::scoring::entry::Scorer;
 use crate::{Class, CohortError, Concern, Update};
@@ -46,9 +48,11 @@ impl Scene {
         self.upload(&[]);
     }
 
-    fn fill(&self, rows: &str) {
-        let text = format!("id,team,attempt,alpha/design,alpha/design comment\n{rows}");
-        self.class.fixture.write("class/hand-marks.csv", &text);
+    /// Gives points to the teams of `students`, for the work that counts.
+    fn mark(&self, students: &[&str]) {
+        for student in students {
+            self.class.mark(student, points(5.0, PLAN.maximum));
+        }
     }
 
     fn adjust(&self, text: &str) {
@@ -72,71 +76,16 @@ impl Scene {
         }
         lines
     }
-
-    /// Returns the scorecard of the first student as text.
-    fn first_card(&self) -> String {
-        let class = Class::open(&self.class.fixture.path("class")).unwrap();
-        let catalog = PLAN.catalog(&[]);
-        let scorer = Scorer::new(&class, &catalog).unwrap();
-        let entry = scorer.mark(&class.state.students[0]).unwrap();
-        serde_json::to_string(&entry.card).unwrap()
-    }
-}
-
-#[test]
-fn mistake_in_a_row_holds_back_only_its_students() {
-    for mistake in ["11,,,21,", "11,,7,10,", "11,,,10,\n11,,,12,", "11,,,17,5"] {
-        let mut scene = Scene::new(Source::Roster, &[0, 1]);
-        scene.fill(&format!(",red,,5,\n,blue,,5,\nnobody,,,5,\n{mistake}"));
-        scene.rescore().unwrap();
-        assert_eq!(
-            scene.summary(),
-            ["awaiting decision", "graded", "graded", "graded"],
-            "{mistake}"
-        );
-    }
-}
-
-#[test]
-fn dropping_a_comment_needs_confirmation() {
-    let mut scene = Scene::new(Source::Roster, &[0, 1]);
-    scene.fill(",red,,5,Clear types.");
-    scene.rescore().unwrap();
-
-    scene.fill(",red,,5,\n,blue,,5,");
-    let error = scene.rescore().unwrap_err().to_string();
-    assert!(error.contains("comment: Clear types. -> none"), "{error}");
-}
-
-#[test]
-fn comment_on_earlier_work_waits_although_the_points_are_new() {
-    let mut scene = Scene::new(Source::Roster, &[0, 1]);
-    scene.fill(",red,,5,Clear types.");
-    scene.upload(&[0]);
-
-    scene.fill(",red,,9,Clear types.");
-    scene.rescore().unwrap();
-    assert_eq!(scene.summary()[0], "graded decision");
-    assert!(!scene.first_card().contains("Clear types."));
-
-    scene.fill(",red,2,9,Clear types.");
-    scene.rescore().unwrap();
-    assert_eq!(scene.summary()[0], "graded");
-    assert!(scene.first_card().contains("Clear types."));
-}
-
-#[test]
-fn own_comment_does_not_hide_that_of_the_team() {
-    let mut scene = Scene::new(Source::Roster, &[0, 1]);
-    scene.fill("11,,,9,Your part.\n,red,,5,Clear types.");
-    scene.rescore().unwrap();
-    assert!(scene.first_card().contains(r"Clear types.\n\nYour part."));
 }
 
 #[test]
 fn comment_without_points_is_listed() {
     let mut scene = Scene::new(Source::Roster, &[0]);
-    scene.fill("13,,,,Come and see me.");
+    let remark = Remark {
+        text: "Come and see me.".to_owned(),
+        ..Remark::default()
+    };
+    scene.class.mark("13", Action::Comment(remark));
     scene.rescore().unwrap();
     assert_eq!(scene.summary()[2], "absent decision absent");
 }
@@ -144,7 +93,7 @@ fn comment_without_points_is_listed() {
 #[test]
 fn numbered_decisions_do_not_follow_a_student_to_another_team() {
     let mut scene = Scene::new(Source::Roster, &[0, 1]);
-    scene.fill(",red,,5,\n,blue,,5,");
+    scene.mark(&["11", "13"]);
     scene.adjust(
         "choice = [{ student = '11', attempt = 1 }]
          adjustment = [{ student = '13', attempt = 1, mark = 99, reason = 'Example' }]",
@@ -161,99 +110,9 @@ fn numbered_decisions_do_not_follow_a_student_to_another_team() {
 }
 
 #[test]
-fn number_that_the_new_team_lacks_does_not_pass_to_its_next_upload() {
-    let mut scene = Scene::new(Source::Roster, &[0, 1]);
-    scene.upload(&[0]);
-    scene.fill("11,,2,5,");
-
-    scene.lms.move_student(0);
-    scene.upload(&[]);
-    scene.upload(&[1]);
-    assert_eq!(scene.summary()[0], "awaiting decision");
-}
-
-#[test]
-fn converting_points_does_not_pass_their_number_to_other_work() {
-    let mut scene = Scene::new(Source::Roster, &[0, 1]);
-    scene.fill("11,,1,5,");
-    scene.lms.move_student(0);
-    scene.upload(&[]);
-
-    let plan = Plan {
-        maximum: 40,
-        ..PLAN
-    };
-    let converted = "id,attempt,alpha/design (max 40)\n11,1,10";
-    scene.class.fixture.write("class/hand-marks.csv", converted);
-    scene.class.run(plan, &Delivery::default(), false).unwrap();
-    assert_eq!(scene.summary()[0], "awaiting decision");
-}
-
-#[test]
-fn points_apply_once_a_mistyped_attempt_is_taken_out() {
-    let mut scene = Scene::new(Source::Roster, &[0, 1]);
-    scene.fill("11,,7,5,");
-    scene.rescore().unwrap();
-
-    scene.fill("11,,,5,");
-    scene.class.run(PLAN, &Delivery::default(), false).unwrap();
-    assert_eq!(scene.summary()[0], "graded");
-}
-
-#[test]
-fn number_of_an_attempt_that_does_not_exist_does_not_pass_to_the_next_upload() {
-    for is_applied_first in [false, true] {
-        let mut scene = Scene::new(Source::Roster, &[0]);
-        scene.fill("13,,1,0,Nothing handed in.");
-        if is_applied_first {
-            scene.rescore().unwrap();
-        }
-        scene.upload(&[1]);
-        assert_eq!(scene.summary()[2], "awaiting decision");
-
-        scene.fill("13,,1,12,");
-        scene.upload(&[]);
-        assert_eq!(scene.summary()[2], "graded");
-    }
-}
-
-#[test]
-fn correcting_a_mistake_does_not_mark_newer_work() {
-    for mistake in ["11,,,55,", "11,,,five,", "11,,,17,5"] {
-        for (resubmitters, expected) in [([0], "awaiting decision"), ([1], "graded")] {
-            let mut scene = Scene::new(Source::Roster, &[0, 1]);
-            scene.fill(mistake);
-            scene.upload(&resubmitters);
-
-            scene.fill("11,,,5,");
-            scene.upload(&[]);
-            assert_eq!(scene.summary()[0], expected, "{mistake}");
-        }
-    }
-}
-
-#[test]
-fn correcting_a_mistake_keeps_the_maximum_that_the_marker_saw() {
-    let mut scene = Scene::new(Source::Roster, &[0]);
-    scene.fill("11,,,55,");
-    scene.upload(&[]);
-
-    let reweighted = Plan {
-        maximum: 40,
-        ..PLAN
-    };
-    for row in ["11,,,55,", "11,,,5,"] {
-        scene.fill(row);
-        let result = scene.class.run(reweighted, &Delivery::default(), true);
-        result.unwrap();
-    }
-    assert_eq!(scene.summary()[0], "awaiting decision");
-}
-
-#[test]
 fn waiting_points_are_not_called_missing() {
     let mut scene = Scene::new(Source::Roster, &[0, 1]);
-    scene.fill(",red,,5,Clear types.");
+    scene.mark(&["11"]);
     scene.upload(&[0]);
 
     let class = Class::open(&scene.class.fixture.path("class")).unwrap();
@@ -351,10 +210,12 @@ fn refused_move_names_the_teams() {
 }
 
 #[test]
-fn joint_authors_keep_their_row_when_they_resubmit() {
+fn joint_authors_keep_their_team_when_they_resubmit() {
     let mut scene = Scene::new(Source::Gradescope, &[0, 1]);
     scene.upload(&[0]);
-    scene.fill(",submission_1,,5,");
+    assert_eq!(scene.class.student("11").team, "submission_1");
+
+    scene.mark(&["11"]);
     scene.rescore().unwrap();
     assert_eq!(scene.summary()[..2], ["graded", "graded"]);
 }
@@ -366,7 +227,7 @@ fn changed_answer_makes_points_and_adjustments_wait_until_they_are_confirmed() {
     };
     for source in [Source::Roster, Source::Worksheet] {
         let mut scene = Scene::new(source, &[0, 1]);
-        scene.fill(",red,,5,\n,blue,,5,");
+        scene.mark(&["11", "13"]);
         scene.adjust(&adjustment(""));
         scene.rescore().unwrap();
 
@@ -374,7 +235,7 @@ fn changed_answer_makes_points_and_adjustments_wait_until_they_are_confirmed() {
         let waits = "awaiting decision";
         assert_eq!(scene.summary(), [waits, waits, "graded", "graded"]);
 
-        scene.fill(",red,2,5,\n,blue,,5,");
+        scene.mark(&["11"]);
         scene.rescore().unwrap();
         assert_eq!(scene.summary()[..2], ["graded", "graded decision"]);
 
@@ -389,46 +250,9 @@ fn changed_answer_makes_points_and_adjustments_wait_until_they_are_confirmed() {
 }
 
 #[test]
-fn saving_the_sheet_in_another_way_undoes_nothing() {
-    let mut scene = Scene::new(Source::Roster, &[0, 1]);
-    scene.fill("11,,1,9,Your part.\n,red,,5,\n,blue,,7.5,");
-    scene.rescore().unwrap();
-    let marks = scene.class.state.marks.clone();
-
-    scene.fill(",Blue,1,7.50,\n,red,,05,\n011,,,9.0, Your part.");
-    scene.rescore().unwrap();
-    assert_eq!(scene.class.state.marks, marks);
-    assert!(scene.class.state.revision.summary.starts_with("0 settings"));
-}
-
-#[test]
-fn two_rows_for_the_same_work_must_agree() {
-    let mut scene = Scene::new(Source::Roster, &[0, 1]);
-    scene.fill(",red,,5,\n,red,1,6,\n,blue,,5,\n,blue,1,5,");
-    scene.rescore().unwrap();
-    let waits = "awaiting decision";
-    assert_eq!(scene.summary(), [waits, waits, "graded", "graded"]);
-}
-
-#[test]
-fn dropping_the_row_for_one_attempt_needs_confirmation() {
-    let mut scene = Scene::new(Source::Roster, &[0, 1]);
-    scene.upload(&[0]);
-    scene.fill(",red,1,5,\n,red,2,6,");
-    scene.rescore().unwrap();
-
-    scene.fill(",red,2,6,");
-    let error = scene.rescore().unwrap_err().to_string();
-    assert!(
-        error.contains("team red alpha/design: 5 -> none (attempt 1)"),
-        "{error}"
-    );
-}
-
-#[test]
 fn restoring_a_state_keeps_points_with_their_answer() {
     let mut scene = Scene::new(Source::Roster, &[0, 1]);
-    scene.fill(",red,,5,");
+    scene.mark(&["11"]);
     scene.rescore().unwrap();
     let marked_state = scene.class.state.revision.number;
     scene.rewrite_answer(0);

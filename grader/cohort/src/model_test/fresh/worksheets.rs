@@ -1,6 +1,7 @@
 //! Random exchanges of worksheets, in which teachers grade and comment in Moodle, and the instructor
 //! changes hand marks and sometimes gives an old download.
 
+use super::desk::points;
 use super::lms::{Lms, Source};
 use super::runs::{Directory, Plan};
 use crate::disk::sheet::Sheet;
@@ -71,8 +72,10 @@ fn only_the_last_grade_of_a_teacher_becomes_the_mark() {
         let mut downloads = vec![in_moodle];
         let mut decided = None;
         for day in (2..18).step_by(2) {
-            let hand_marks = format!("id,alpha/design\n11,{}\n", dice.below(4) * 5);
-            class.fixture.write("class/hand-marks.csv", &hand_marks);
+            class.mark(
+                "11",
+                points(dice.pick(&[0.0, 5.0, 10.0, 15.0]), PLAN.maximum),
+            );
 
             // No hand mark gives the teacher's grades. A comment changes only the time.
             let event = dice.below(6);

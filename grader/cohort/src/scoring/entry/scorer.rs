@@ -4,7 +4,6 @@ use jiff::Timestamp;
 
 use super::Entry;
 use crate::decisions::adjustments;
-use crate::decisions::hand_sheet::HandSheet;
 use crate::decisions::marking::Store;
 use crate::uploads::attempts;
 use crate::{Class, CohortError, Record, Status, Student};
@@ -28,9 +27,10 @@ pub(crate) struct Scorer<'a> {
 }
 
 impl<'a> Scorer<'a> {
-    /// Creates a scorer for `class`. Fails if its adjustments or its sheet are invalid.
+    /// Creates a scorer for `class`. Fails if its adjustments are invalid.
     pub(crate) fn new(class: &'a Class, catalog: &'a Catalog) -> Result<Self, CohortError> {
-        Self::with_hand_marks(class, catalog, Store::of(class, catalog)?)
+        let hand_marks = Store::new(class, catalog, &class.state.marks_files);
+        Self::with_hand_marks(class, catalog, hand_marks)
     }
 
     /// Creates a scorer with `hand_marks` in place of the hand marks in the state of `class`.
@@ -52,11 +52,6 @@ impl<'a> Scorer<'a> {
     pub(crate) fn choice(&self, student: &Student) -> Choice {
         let own = adjustments::valid_choice(&self.class.state, &self.decisions, student);
         own.unwrap_or(Choice::Rule(self.catalog.rules.attempts))
-    }
-
-    /// Returns the class's sheet of hand marks.
-    pub(crate) fn sheet(&self) -> &HandSheet {
-        &self.hand_marks.sheet
     }
 
     /// Returns the student's row of grades and scorecard, for the attempt that counts. Fails if

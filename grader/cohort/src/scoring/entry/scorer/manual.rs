@@ -6,7 +6,6 @@ use super::Scorer;
 use crate::class::ResultsError;
 use crate::decisions::adjustments;
 use crate::decisions::marking::{Stage, Standing};
-use crate::disk::layout::HAND_MARKS;
 use crate::scoring::entry::Entry;
 use crate::{Attention, CohortError, Concern, Record, Row, Status, Student};
 use moulinette_engine::grade::Grading;
@@ -36,7 +35,7 @@ impl Scorer<'_> {
         // criteria nor entries. For an absentee, never return here, because an adjustment may give
         // a mark.
         let is_absent = automatic.row.status == Status::Absent;
-        let is_marked_by_hand = self.sheet().has_criteria() || !history.is_empty();
+        let is_marked_by_hand = self.hand_marks.has_criteria() || !history.is_empty();
         let needs_hand_marks = automatic.card.is_some() && is_marked_by_hand;
         if !is_absent && !needs_hand_marks {
             return Ok(automatic);
@@ -201,7 +200,7 @@ fn describe_awaited(unmarked: &[String], outdated: &[&str], dir: &Path) -> Strin
     if !unmarked.is_empty() {
         let names = unmarked.join(", ");
         tasks.push(format!(
-            "fill in {names} with `{}` or in {HAND_MARKS}",
+            "fill in {names} with `{}`",
             advise!("mark {}", dir.display())
         ));
     }
