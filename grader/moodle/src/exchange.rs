@@ -37,8 +37,6 @@ pub(crate) struct Exchange<'a> {
     served: BTreeSet<String>,
     /// Whether a round grades only one upload of each owner, so that nobody delays the others.
     pub(crate) takes_turns: bool,
-    /// For each owner, the latest attempt whose earlier attempts have been looked for.
-    searched: BTreeMap<String, u32>,
     /// The reasons that were logged for holding back each student or group.
     logged: BTreeMap<String, BTreeSet<String>>,
     /// Whether the next update must bring the class page up to date.
@@ -90,7 +88,6 @@ impl<'a> Exchange<'a> {
             state: None,
             served: BTreeSet::new(),
             takes_turns: false,
-            searched: BTreeMap::new(),
             logged: BTreeMap::new(),
             needs_page: false,
             fault: None,

@@ -13,7 +13,7 @@ use jiff::Timestamp;
 use crate::answers::{self, Submission};
 use crate::client::MAX_BYTES;
 use crate::record::Record;
-use crate::snapshot::Snapshot;
+use crate::snapshot::{ClosedAttempts, Snapshot};
 use crate::{Connection, Host, SyncError};
 use moulinette_cohort::{Class, Stamp, Upload};
 use moulinette_course::catalog::Catalog;
@@ -30,12 +30,15 @@ pub(crate) struct Fetcher<'a> {
 impl Fetcher<'_> {
     /// Downloads and stores the submitted attempts of `owner` that are not among the `stored`
     /// stamps. Returns their uploads, oldest first.
+    ///
+    /// Also returns the owner's closed attempts, or `None` if a change of group kept an attempt
+    /// from being read.
     pub(crate) fn fetch(
         &self,
         owner: &str,
         stored: &[&Stamp],
         host: &dyn Host,
-    ) -> Result<Vec<Upload>, SyncError> {
+    ) -> Result<(Vec<Upload>, Option<ClosedAttempts>), SyncError> {
         let member = self.snapshot.members[owner][0];
         let read_record = || Record::read_status(self.moodle, &self.snapshot.grades, member);
 
@@ -45,6 +48,8 @@ impl Fetcher<'_> {
             0 => vec![latest.clone()],
             _ => read_record()?.submissions().into_iter().cloned().collect(),
         };
+
+        let mut closed = ClosedAttempts::before(latest, &submissions);
 
         let mut uploads = Vec::new();
         for submission in &submissions {
@@ -67,9 +72,11 @@ impl Fetcher<'_> {
             };
             if read_record()?.has_upload(&stamp) {
                 uploads.extend(downloaded?);
+            } else if stamp.attempt < latest.attemptnumber {
+                closed = None;
             }
         }
-        Ok(uploads)
+        Ok((uploads, closed))
     }
 
     /// Downloads the files of `submission`, and stores a copy in the class.

@@ -24,6 +24,11 @@ pub(crate) struct Snapshot {
     pub(crate) members: BTreeMap<String, Vec<u64>>,
     /// The latest attempt of each owner.
     pub(crate) submissions: BTreeMap<String, Submission>,
+    /// The earlier attempts of each owner. They take a request each, and no longer change, so they
+    /// pass from one snapshot to the next.
+    pub(crate) closed_attempts: BTreeMap<String, ClosedAttempts>,
+    /// The students who had a grade, on any attempt, when everything was last read.
+    pub(crate) graded_users: BTreeSet<u64>,
     pub(crate) flags: BTreeMap<u64, Flags>,
     pub(crate) grades: Grades,
     /// The entries of the gradebook, as far as they could be read.
@@ -34,6 +39,31 @@ pub(crate) struct Snapshot {
     has_groups: bool,
     /// The time from which the next poll lists changes.
     pub(crate) since: i64,
+}
+
+/// The attempts of one owner that precede the latest attempt.
+#[derive(Debug)]
+pub(crate) struct ClosedAttempts {
+    count: u32,
+    last_submitted: Option<Submission>,
+}
+
+impl ClosedAttempts {
+    /// Describes the attempts before `latest`, given `all` attempts of a student, oldest first.
+    /// Returns `None` if the student no longer belongs to the owner of `latest`.
+    pub(crate) fn before(latest: &Submission, all: &[Submission]) -> Option<Self> {
+        if all.last()?.owner() != latest.owner() {
+            return None;
+        }
+
+        let count = latest.attemptnumber;
+        let mut closed = all.iter().filter(|it| it.attemptnumber < count);
+        let last_submitted = closed.rfind(|it| it.stage() == Stage::Submitted).cloned();
+        Some(Self {
+            count,
+            last_submitted,
+        })
+    }
 }
 
 impl Snapshot {
@@ -119,6 +149,19 @@ impl Snapshot {
         submission.map_or(Stage::Missing, Submission::stage)
     }
 
+    /// Returns whether `owner` has closed attempts that have not been looked at.
+    pub(crate) fn has_unread_attempts(&self, owner: &str) -> bool {
+        let count = self.submissions.get(owner).map_or(0, |it| it.attemptnumber);
+        let read_count = self.closed_attempts.get(owner).map_or(0, |it| it.count);
+        count > 0 && count != read_count
+    }
+
+    /// Returns the last closed attempt of `user` that still holds a submitted upload.
+    fn last_closed_upload(&self, user: u64) -> Option<&Submission> {
+        let closed = self.closed_attempts.get(&self.owner(user))?;
+        closed.last_submitted.as_ref()
+    }
+
     /// Returns the end of the extension of `user`, or 0.
     pub(crate) fn extension(&self, user: u64) -> i64 {
         self.flags.get(&user).map_or(0, |it| it.extensionduedate)
@@ -181,6 +224,7 @@ impl Snapshot {
                 user,
                 owner: self.owner(user),
                 stage: self.stage(user),
+                has_grade: self.graded_users.contains(&user),
                 ..Participant::default()
             };
 
@@ -202,6 +246,7 @@ impl Snapshot {
             }
 
             self.add_dates(&mut participant, moodle.settings.duedate, course_dates);
+            participant.grading_obstacle = self.find_grading_obstacle(moodle, user);
 
             // A draft is handed in when it is submitted, however old its files are.
             participant.has_early_files &= moodle.settings.submissiondrafts == 0;
@@ -225,15 +270,10 @@ impl Snapshot {
     /// in Moodle.
     fn add_dates(&self, participant: &mut Participant, general_due: i64, course_dates: &[i64]) {
         let user = participant.user;
-        let due = match self.due_dates.get(&user) {
-            Some(Ok(due)) => *due,
-            Some(Err(reason)) => {
-                participant.doubt = Some(reason.clone());
-                general_due
-            }
-            None => general_due,
-        };
-        let due = due.max(self.extension(user));
+        let due = self.due_date(user, general_due);
+        if let Some(Err(reason)) = self.due_dates.get(&user) {
+            participant.doubt = Some(reason.clone());
+        }
 
         let last_due = due.max(course_dates.last().copied().unwrap_or(0));
         if last_due != 0 {
@@ -250,7 +290,13 @@ impl Snapshot {
         if course_due.is_some_and(|&course_due| due > course_due) {
             participant.due = Timestamp::from_second(due).ok();
         }
-        if let Some(submission) = self.submission(user)
+
+        // An unused attempt has the time of its opening, which says nothing about the work.
+        let work = match participant.stage {
+            Stage::Reopened => self.last_closed_upload(user),
+            _ => self.submission(user),
+        };
+        if let Some(submission) = work
             && due != 0
             && submission.timemodified > due
         {
@@ -260,6 +306,39 @@ impl Snapshot {
             let newest = files.map(|file| file.timemodified).max();
             participant.has_early_files = newest.is_some_and(|time| time <= due);
         }
+    }
+
+    /// Returns the due date of `user` in Moodle, with any extension and known override, or 0.
+    fn due_date(&self, user: u64, general_due: i64) -> i64 {
+        let due = match self.due_dates.get(&user) {
+            Some(Ok(due)) => *due,
+            _ => general_due,
+        };
+        due.max(self.extension(user))
+    }
+
+    /// Returns the reason why an unused new attempt of `user` must not get the grade of earlier
+    /// work. No other attempt can get that grade, because the gradebook follows only the latest.
+    fn find_grading_obstacle(&self, moodle: &Connection, user: u64) -> Option<&'static str> {
+        let latest = self.submission(user)?;
+        if latest.stage() != Stage::Reopened {
+            return None;
+        }
+
+        // Moodle's penalty goes by the time of the attempt that has the grade.
+        let due = self.due_date(user, moodle.settings.duedate);
+        let is_opened_late = due != 0 && latest.timemodified > due;
+        if moodle.settings.gradepenalty != 0 && is_opened_late {
+            return Some(
+                "the new attempt is unused, and Moodle's late penalty would go by the date of that \
+                 attempt; wait for an upload, or enter the grade in Moodle's gradebook",
+            );
+        }
+
+        moodle.settings.reopens_after(latest.attemptnumber).then_some(
+            "the new attempt is unused, and a grade could use it up; wait for an upload, or set \
+             \"Grant attempts\" to \"Manually\"",
+        )
     }
 
     /// Returns the reason why the uploads that the class has for `user` may not be the work that
@@ -274,10 +353,12 @@ impl Snapshot {
             );
         }
 
+        if self.has_unread_attempts(&self.owner(user)) {
+            return Some("Moodle has earlier attempts that are not fetched yet");
+        }
+
         let stamp = self.submission(user).and_then(Submission::stamp);
         let has_this_upload = stamp.is_some_and(|stamp| stored.contains(&&stamp));
-        let attempt = self.attempt(user);
-        let has_this_attempt = stored.iter().any(|stamp| stamp.attempt >= attempt);
         match stage {
             Stage::Submitted if !has_this_upload => {
                 Some("Moodle has an upload that is not fetched yet")
@@ -286,11 +367,25 @@ impl Snapshot {
                 "uploaded to Moodle, but never submitted; submit the draft for the student, or set \
                  the mark with an adjustment",
             ),
-            Stage::Missing | Stage::Reopened if has_this_attempt => Some(
+            _ if self.is_last_upload_removed(user, stored) => Some(
                 "the upload was removed in Moodle; wait for the next, or set the mark with an \
                  adjustment",
             ),
             _ => None,
+        }
+    }
+
+    /// Returns whether Moodle has lost the last of the `stored` uploads of `user`, and nothing has
+    /// taken the place of that upload. Opening a new attempt does not change the answer.
+    fn is_last_upload_removed(&self, user: u64, stored: &[&Stamp]) -> bool {
+        let last_stored = stored.iter().map(|stamp| stamp.attempt).max();
+        let is_of_latest_attempt = last_stored >= Some(self.attempt(user));
+        let last_kept = self.last_closed_upload(user).map(|it| it.attemptnumber);
+
+        match self.stage(user) {
+            Stage::Submitted => false,
+            stage if is_of_latest_attempt => matches!(stage, Stage::Missing | Stage::Reopened),
+            _ => last_stored > last_kept,
         }
     }
 }

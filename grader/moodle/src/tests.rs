@@ -1,5 +1,6 @@
 //! Runs `sync` against the stand-in, on real class directories. Only the grading is stubbed out.
 
+mod attempts;
 mod fixture;
 mod folder;
 mod histories;

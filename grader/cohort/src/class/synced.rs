@@ -61,6 +61,10 @@ pub struct Participant {
     pub delay: Option<SignedDuration>,
     /// The reason why the student's mark cannot be trusted yet, with its remedy.
     pub doubt: Option<String>,
+    /// The reason why the latest attempt must not get a grade, with its remedy.
+    pub grading_obstacle: Option<&'static str>,
+    /// Whether Moodle has a grade for the student, on any attempt.
+    pub has_grade: bool,
 }
 
 impl Participant {
@@ -104,6 +108,11 @@ impl Participant {
             let text = "the latest attempt is a draft; the mark of the last submitted upload is \
                         sent only with `--export-anyway unsubmitted`";
             let remark = Attention::new(Concern::Unsubmitted, text);
+            student.attention.push(remark);
+        } else if let Some(obstacle) = self.grading_obstacle
+            && !self.has_grade
+        {
+            let remark = Attention::new(Concern::Attempts, obstacle);
             student.attention.push(remark);
         }
 

@@ -155,7 +155,7 @@ impl SentGrades {
         if let Err(refusal) = recipients::require_decided(row) {
             return Decision::Refuse(refusal.to_string());
         }
-        if let Some(reason) = self.explain_dispute(row, shown, allowed) {
+        if let Some(reason) = self.explain_dispute(participant, row, shown, allowed) {
             return Decision::Refuse(reason);
         }
 
@@ -192,8 +192,8 @@ impl SentGrades {
         if shown.grade == Some(grade) && is_for_this_work && !is_sent_again {
             return Decision::Keep(grade);
         }
-        if is_reopened {
-            return Decision::Refuse(Refusal::Reopened.to_string());
+        if let Some(obstacle) = participant.grading_obstacle {
+            return Decision::Refuse(obstacle.to_owned());
         }
         Decision::Send(grade)
     }
@@ -201,14 +201,16 @@ impl SentGrades {
     /// Returns the reason why a dispute holds back the grade for `row`, if a dispute does.
     fn explain_dispute(
         &self,
+        participant: &Participant,
         row: &Row<'_>,
         shown: &ShownGrade,
         allowed: &[Withheld],
     ) -> Option<String> {
         let dispute = self.find_dispute(&row.student.id, shown)?;
 
-        // A grade stays with its attempt, so grading a later attempt erases nothing.
-        let is_earlier_grade = shown.is_of_earlier_attempt && dispute.cause == Cause::Grade;
+        // A grade stays with its attempt, so grading later work erases nothing.
+        let has_later_work = shown.is_of_earlier_attempt && participant.stage != Stage::Reopened;
+        let is_earlier_grade = has_later_work && dispute.cause == Cause::Grade;
         let erases_nothing =
             is_earlier_grade || matches!(dispute.cause, Cause::Withdrawal | Cause::EarlierGrade);
         let is_overruled = erases_nothing && allowed.contains(&Withheld::Overwrite);

@@ -416,8 +416,11 @@ fn is_of_kind(kind: Withheld, line: &Line, row: &Row<'_>) -> bool {
             stage == Stage::Unsubmitted || row.student.has_concern(Concern::Unsubmitted)
         }
         Withheld::Late => {
-            let is_on_time_in_moodle =
-                matches!(stage, Stage::Submitted | Stage::Unsubmitted) && !line.is_late_in_moodle();
+            let has_work = matches!(
+                stage,
+                Stage::Submitted | Stage::Unsubmitted | Stage::Reopened
+            );
+            let is_on_time_in_moodle = has_work && !line.is_late_in_moodle();
             is_on_time_in_moodle && row.days_late > 0
         }
         // This depends on the grade that the LMS has; see `Table::protect_grades`.

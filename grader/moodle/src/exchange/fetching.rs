@@ -28,11 +28,10 @@ impl Exchange<'_> {
             let Some(latest) = self.snapshot.submissions.get(owner) else {
                 continue;
             };
-            let attempt = latest.attemptnumber;
             let own: &[&Stamp] = stored.get(owner.as_str()).map_or(&[], Vec::as_slice);
 
             let is_new = latest.stamp().is_some_and(|stamp| !own.contains(&&stamp));
-            let may_lack_earlier = attempt > 0 && self.searched.get(owner) != Some(&attempt);
+            let may_lack_earlier = self.snapshot.has_unread_attempts(owner);
             let is_complete = !is_new && !may_lack_earlier;
             if is_complete || owner == DEFAULT_GROUP {
                 continue;
@@ -47,7 +46,7 @@ impl Exchange<'_> {
             let result = fetcher.fetch(owner, own, self.host);
             let name = self.name_owner(&round.class, owner);
             let effect = "the upload is not fetched";
-            let Some(uploads) = self.hold_back_on_fault(&name, effect, result)? else {
+            let Some((uploads, closed)) = self.hold_back_on_fault(&name, effect, result)? else {
                 continue;
             };
 
@@ -55,8 +54,10 @@ impl Exchange<'_> {
                 (self.log)(&format!("{name}: fetched an upload"));
             }
             let was_replaced = is_new && uploads.is_empty();
-            self.is_outdated |= was_replaced;
-            self.searched.insert(owner.clone(), attempt);
+            self.is_outdated |= was_replaced || closed.is_none();
+            if let Some(closed) = closed {
+                self.snapshot.closed_attempts.insert(owner.clone(), closed);
+            }
             round.fetched.extend(uploads);
         }
         self.read_due_dates(round, owners)

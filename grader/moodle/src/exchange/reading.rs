@@ -1,5 +1,7 @@
 //! Reads everything about the assignment, including the grades that teachers have entered.
 
+use std::mem;
+
 use super::{Depth, Exchange, Round};
 use crate::SyncError;
 
@@ -10,7 +12,10 @@ impl Exchange<'_> {
     /// Replaces the snapshot, and takes note of each student's grade, lock and override.
     pub(super) fn read_everything(&mut self, round: &mut Round) -> Result<(), SyncError> {
         round.depth = Depth::Everything;
-        self.snapshot = Snapshot::read(&mut self.moodle)?;
+        let mut snapshot = Snapshot::read(&mut self.moodle)?;
+        snapshot.closed_attempts = mem::take(&mut self.snapshot.closed_attempts);
+        self.snapshot = snapshot;
+
         round.catalog = self.follow_due_date(&mut round.class)?;
         self.moodle.settings.check_for_class(&round.catalog)?;
 
@@ -25,10 +30,15 @@ impl Exchange<'_> {
             };
 
             let shown = self.snapshot.read_grade(&self.moodle, user);
-            if let Some(shown) =
-                self.hold_back_on_fault(id.as_str(), "the grade is not read", shown)?
-                && sent.record_lms_grade(&id, &shown)
-            {
+            let effect = "the grade is not read";
+            let Some(shown) = self.hold_back_on_fault(id.as_str(), effect, shown)? else {
+                continue;
+            };
+
+            if shown.counted().is_some() {
+                self.snapshot.graded_users.insert(user);
+            }
+            if sent.record_lms_grade(&id, &shown) {
                 (self.log)(&format!("{id}: the grade has changed in Moodle"));
                 round.concerned.insert(id);
             }

@@ -79,6 +79,7 @@ impl Sender<'_> {
             // A rescaled grade may differ only in a further decimal.
             let decimals = if (old - grade).abs() < 0.009 { 5 } else { 2 };
             text += &format!(", in place of {old:.decimals$}");
+            text += &describe_other_gradebook_grade(shown);
         }
         self.add_remarks(text, shown.user)
     }
@@ -86,6 +87,7 @@ impl Sender<'_> {
     /// Describes a `grade` that Moodle has `shown`, and that stays.
     fn describe_kept_grade(&self, grade: f64, shown: &ShownGrade) -> String {
         let mut text = format!("{grade:.2}, which Moodle has already");
+        text += &describe_other_gradebook_grade(shown);
         if shown.is_missing_in_gradebook {
             text += ", but its gradebook has not; save the grade in Moodle again";
         }
@@ -141,8 +143,23 @@ impl Sender<'_> {
 /// Says that a student gets no grade for this `reason`. Moodle has `shown` the present grade, which
 /// stays, and which the instructor may have to clear.
 fn describe_refusal(reason: &str, shown: &ShownGrade) -> String {
+    let in_gradebook = describe_other_gradebook_grade(shown);
     match shown.counted() {
-        Some(old) => format!("no new grade, so Moodle keeps {old:.2}: {reason}"),
+        Some(old) => format!("no new grade, so Moodle keeps {old:.2}{in_gradebook}: {reason}"),
         None => format!("no grade: {reason}"),
     }
+}
+
+/// Returns a remark with the gradebook's number if that number is not the `shown` grade, as after
+/// Moodle's own late penalty. Otherwise returns an empty text.
+fn describe_other_gradebook_grade(shown: &ShownGrade) -> String {
+    let (Some(grade), Some(in_gradebook)) = (shown.counted(), shown.gradebook) else {
+        return String::new();
+    };
+
+    let in_gradebook = format!("{in_gradebook:.2}");
+    if in_gradebook == format!("{grade:.2}") {
+        return String::new();
+    }
+    format!(" (the gradebook shows {in_gradebook})")
 }

@@ -11,6 +11,15 @@ pub fn with_upload() -> Fixture {
     Fixture::new(site)
 }
 
+/// Like [`with_upload`], but Moodle deducts points for late work, and the course does not.
+pub fn with_moodle_penalty() -> Fixture {
+    let fixture = with_upload();
+    fixture.edit_rules(|text| text.replace("percent_per_day = 10", "percent_per_day = 0"));
+    fixture.rescore();
+    fixture.moodle.site().has_penalty = true;
+    fixture
+}
+
 /// Lets a teacher save `grade` with a comment. The grade -1 is none.
 pub fn enter(fixture: &Fixture, grade: f64) {
     let entered = Entered {
@@ -170,4 +179,22 @@ fn only_the_preview_says_how_to_keep_attempts_from_reopening() {
         assert!(printed.contains("Each failing grade reopens"));
         assert_eq!(printed.contains("To prevent that"), !applies);
     }
+}
+
+#[test]
+fn preview_shows_the_grade_that_the_penalty_of_moodle_has_left() {
+    let fixture = with_moodle_penalty();
+    let preview = || fixture.grades(false, &[]).unwrap();
+    fixture.grades(true, &[]).unwrap();
+    assert!(!preview().contains("the gradebook shows"));
+
+    // The penalty shows only in the gradebook.
+    fixture.moodle.site().users.get_mut(&11).unwrap().gradebook = Some(9.0);
+    assert!(preview().contains("10.00, which Moodle has already (the gradebook shows 9.00)"));
+
+    fixture.resubmit(11, 2, 0b0111);
+    assert!(preview().contains("15.00, in place of 10.00 (the gradebook shows 9.00)"));
+
+    fixture.moodle.site().remove_upload(11);
+    assert!(preview().contains("Moodle keeps 10.00 (the gradebook shows 9.00)"));
 }

@@ -204,7 +204,7 @@ fn group_is_graded_as_a_whole_and_uses_one_attempt() {
         "each member has their own report again"
     );
 
-    // The reopened attempt gets no grade until it holds work.
+    // The first group keeps its grade until its reopened attempt holds work.
     fixture.moodle.site().reopen_method = "manual";
     fixture.grades(true, &[]).unwrap();
     assert_eq!(fixture.moodle.site().grades[&(14, 0)].comment, "Own");
