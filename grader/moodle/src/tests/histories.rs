@@ -13,6 +13,7 @@ use super::fixture::{DUE, Fixture, PRIVATE_INPUT, upload};
 use super::safety::assert_entries_are_intact;
 use crate::testing::{Entered, Fault, Site};
 
+mod attempts;
 mod term;
 
 const USERS: [u64; 3] = [11, 12, 13];
@@ -376,7 +377,7 @@ fn random_histories_do_no_damage_and_end_with_all_reports() {
         let kinds = BTreeSet::from_iter(events.into_keys());
         assert_eq!(
             kinds.len(),
-            14,
+            16,
             "some kind of event never happened: {kinds:?}"
         );
     }

@@ -8,6 +8,7 @@ use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 use std::{fs, io};
 
+use super::attempts::check_unused_attempts;
 use super::{Dice, World, check_grades, check_reports, check_safety, draw_site};
 use crate::tests::fixture::Fixture;
 use crate::{Sending, SyncError};
@@ -234,6 +235,12 @@ pub(super) fn run_history(seed: u64, events: &mut BTreeMap<&'static str, u32>) {
         term.edit_course();
         term.run_process();
         term.check_safety();
+
+        if term.below(2) == 0 {
+            let week = term.pick_week();
+            let mut site = week.fixture.moodle.site();
+            week.world().reopen_submitted_work(&mut site);
+        }
     }
 
     let weeks = term.weeks();
@@ -250,7 +257,10 @@ pub(super) fn run_history(seed: u64, events: &mut BTreeMap<&'static str, u32>) {
         if !term.has_applied_all(week) {
             term.apply(week);
         }
+
+        let before = week.fixture.moodle.site().clone();
         check_grades(&week.fixture, &mut week.world());
+        check_unused_attempts(&week.fixture, &mut week.world(), &before);
 
         // The outputs are those of an ordinary class, whatever was interrupted.
         let marks = week.fixture.column("mark");
