@@ -234,10 +234,7 @@ fn prepare(update: &mut Update, command: &Command) -> Result<Arc<Catalog>, Cohor
         course = course.with_rubrics(folder).unwrap();
     }
     let course = update.apply_rubrics(course)?;
-    let mut catalog = read_catalog(&course);
-    if let Some(name) = command.assignment {
-        Arc::make_mut(&mut catalog).rules.selected_assignment = Some(name.to_owned());
-    }
+    let catalog = read_catalog(&course);
 
     if command.name == "cohort" {
         take_in(update, command, &catalog)?;

@@ -46,7 +46,6 @@ pub struct Command {
     pub roster: Option<String>,
     /// The rubrics of `--rubrics`. [`Policy::COURSE`] stands for `--rubrics none`.
     pub policy: Option<Policy>,
-    pub assignment: Option<&'static str>,
     /// A student, and the verdicts that come out differently this time.
     pub regrade: Option<(&'static str, u8)>,
     pub remove: Option<&'static str>,
