@@ -201,7 +201,7 @@ fn folder_remembers_its_rubrics() {
     let first = StandIn::start(testing::Site::new(1));
     let second = first.add(testing::Site::new(1));
     let now = first.site().now;
-    first.site().due = now - 1000;
+    first.site().due = now + 100;
 
     // The weeks are only in the folder `mine`.
     let site = Site::new();
@@ -214,6 +214,7 @@ fn folder_remembers_its_rubrics() {
     site.write(RULES, without_weeks);
 
     upload(&first, 11, "alpha");
+    first.site().now += 1000;
     let base = first.base();
     run(
         &site,

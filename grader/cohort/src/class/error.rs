@@ -1,8 +1,9 @@
 //! The errors of opening a class directory, and of looking things up in it.
 
 use std::io;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
+use super::folder;
 use crate::StudentId;
 use crate::disk::layout::{APPLIED_RUBRICS, STATE_FILE};
 use moulinette_model::advise;
@@ -58,18 +59,19 @@ pub enum ClassError {
     CourseMoved { dir: PathBuf, folder: PathBuf },
     #[error(
         "`{dir}` takes its rubrics from `{folder}`, which is no longer there; run `{rescore}` with \
-         the new place, or with `--rubrics none` for the course's rubrics",
-        rescore = advise!("rescore {} --apply --rubrics FOLDER", dir.display())
+         `--rubrics` and the new place, or with `--rubrics none` for the course's rubrics",
+        rescore = advise!("rescore {} --apply", dir.display())
     )]
     RubricsMoved { dir: PathBuf, folder: PathBuf },
     /// `names` lists the own rubrics, as in `course.toml, ex00.toml`.
     #[error(
         "`{dir}` has its own version of {names}, but rubrics now come only from the course or from \
          `--rubrics`; nothing was changed. To keep the marks, copy {names} from `{record}` to a new \
-         folder, and run `{rescore}`. If you made the class or its folder of classes with \
-         `--rubrics`, rescore that class or folder with the same option instead",
+         folder `{folder}`, and run `{rescore}`. If you made the class or its folder of classes \
+         with `--rubrics`, rescore that class or folder with the same option instead",
+        folder = suggest_folder(dir),
         record = dir.join(APPLIED_RUBRICS).display(),
-        rescore = advise!("rescore {} --apply --rubrics FOLDER", dir.display())
+        rescore = advise!("rescore {} --apply --rubrics {}", dir.display(), suggest_folder(dir))
     )]
     OwnRubrics { dir: PathBuf, names: String },
     #[error(
@@ -111,6 +113,12 @@ pub enum ResultsError {
         dir: PathBuf,
         students: Vec<(StudentId, String)>,
     },
+}
+
+/// Returns a name for a new folder with the rubrics of the class in `dir`.
+fn suggest_folder(dir: &Path) -> String {
+    let dir = dir.canonicalize().unwrap_or_else(|_| dir.to_owned());
+    format!("rubrics-of-{}", folder::name_of(&dir))
 }
 
 fn list_reasons(students: &[(StudentId, String)]) -> String {

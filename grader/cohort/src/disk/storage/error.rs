@@ -56,7 +56,7 @@ pub enum Remedy {
     #[display("give `--course`")]
     GiveCourse,
     /// Give `--rubrics`, because the file that says where the rubrics are cannot be used.
-    #[display("give `--rubrics` to `rescore --apply`")]
+    #[display("rescore with `--rubrics` and `--apply`")]
     GiveRubrics,
     /// Delete the file in which `sync` remembers its assignment, because the file is unusable.
     #[display("delete it, and give `--moodle` again")]
