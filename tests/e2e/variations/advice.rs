@@ -365,7 +365,7 @@ fn pasted_advice_works_for_a_student_and_a_class() {
     shell.paste(&history, "history").expect(0);
 
     shell.write("new rubrics/twice.toml", &rubric.replace("30", "10"));
-    let preview = shell.run("moulinette rescore 'week 9' --rubrics 'new rubrics'");
-    let applied = shell.paste(&preview.expect(0), "rescore").expect(0);
+    let rescore = "moulinette rescore 'week 9' --rubrics 'new rubrics' --apply";
+    let applied = shell.run(rescore).expect(0);
     assert!(applied.stdout.contains("mean 80.0"), "{}", applied.stdout);
 }

@@ -1,7 +1,5 @@
 //! The reports that `sync` sends, on an exercise with every kind of private result.
 
-use std::fs;
-
 use super::{Example, MANIFEST, course};
 use crate::support::{Marker, assert_contains, command, finish};
 use moulinette_moodle::testing::{Site, StandIn, TOKEN};
@@ -95,15 +93,6 @@ fn read_report(moodle: &StandIn, user: u64) -> String {
         .next()
         .expect("there is a report");
     String::from_utf8(contents.clone()).expect("a report is text")
-}
-
-/// Replaces `old` with `new` in a file of the class, and applies that edit.
-fn edit_class(example: &Example, file: &str, old: &str, new: &str) {
-    let text = fs::read_to_string(example.path().join("class").join(file))
-        .expect("the class has the file");
-    assert_contains(&text, old);
-    example.write("class", &[(file, &text.replace(old, new))]);
-    example.run("rescore class --apply").expect(0);
 }
 
 #[test]
