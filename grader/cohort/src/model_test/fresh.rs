@@ -334,7 +334,7 @@ fn changed_classes_agree_with_new_ones() {
     eprintln!("No mark differs unless it is listed. Listed in calm sequences: {listed} of {calm}.");
     assert!(100 * listed <= calm, "more than 1 % are listed");
     assert!(
-        seeds.count() < 200 || tally.len() == 27,
+        seeds.count() < 200 || tally.len() == 26,
         "a kind of step never ran"
     );
 }

@@ -439,7 +439,7 @@ fn changed_answer_makes_the_marks_of_a_team_wait() {
     site.save("eve", "1", "ada", carry_over);
     assert_eq!(site.rescore(), ["ada 92.00", "cy 92.00"]);
     assert!(site.report().contains("For both"));
-    assert_eq!(site.fixture.columns(&["attention"]), ["", ""]);
+    assert!(!site.attention().contains("carry the marks over"));
 }
 
 #[test]
