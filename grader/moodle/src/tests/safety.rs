@@ -140,7 +140,8 @@ fn only_a_mark_that_is_set_for_the_whole_work_lifts_a_hold() {
     for (scope, expected) in [("exercise = 'ex',", None), ("", Some(9.0))] {
         let adjustment = format!("{{ student = 'user-11', {scope} mark = 9, reason = 'A' }}");
         fixture.adjust(&format!("adjustment = [{adjustment}]"));
-        assert_eq!(fixture.settled_marks()[0], expected);
+        fixture.grades(true, &[]).unwrap();
+        assert_eq!(fixture.gradebook()[0], expected);
     }
 }
 
