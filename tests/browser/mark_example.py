@@ -207,7 +207,7 @@ def write_two_exercises(root):
 
     depot, stock = root / "course/rubrics/depot.toml", root / "course/rubrics/stock.toml"
     depot.write_text(depot.read_text() + "\n" + CRITERIA.strip().split("\n\n")[0])
-    stock.write_text(stock.read_text() + CRITERIA + 'visibility = "undisclosed"\n')
+    stock.write_text(stock.read_text() + CRITERIA)
 
     write_crate(root / "uploads/ada", TIDY)
     (root / "uploads/red/ANSWERS.md").write_text("Because a map has no order.\n")

@@ -7,7 +7,7 @@ import mark_example as example
 
 
 class TwoExercises(mark.PageTest):
-    """Ada has handed in one of two exercises, and Bob and Cleo are a team. One criterion is undisclosed."""
+    """Ada has handed in one of two exercises, and Bob and Cleo are a team."""
 
     write_example = staticmethod(example.write_two_exercises)
 
@@ -25,22 +25,6 @@ class TwoExercises(mark.PageTest):
         expect(page.locator("#progress-text")).to_have_text("1 of 2 marked")
         self.screenshot(page, "missing")
         self.assertEqual(float(self.rescore()["ada"]), 50)
-
-    def test_comment_is_undisclosed_while_an_undisclosed_criterion_is_outlined(self):
-        page = self.open(self.serve())
-        self.press(page, "f")
-        self.comment(page, "items.sort();", "For markers.")
-
-        page.locator(".line", has_text="*units -= count;").click()
-        page.keyboard.insert_text("For Ada.")
-        self.screenshot(page, "undisclosed")
-        page.select_option(".editor select", label="The student reads this")
-        self.press(page, "Escape", "f")
-        self.saved(page)
-
-        self.rescore()
-        report = (self.folder / "reports/ada.html").read_text()
-        self.assertEqual(("For Ada." in report, "For markers." in report), (True, False))
 
     def test_file_outside_the_exercises_is_shown_once(self):
         page = self.open_team(self.serve())

@@ -23,7 +23,6 @@ use moulinette_model::exercise::{Budget, Requirement};
 use moulinette_model::ids::{CheckId, CheckKind, ExerciseId};
 use moulinette_model::language::unwrap_lines;
 use moulinette_model::locale::{self, Language, tr};
-use moulinette_model::rubric::Visibility;
 
 mod placeholder;
 mod validate;
@@ -284,17 +283,13 @@ fn list_item(requirement: &Requirement, package: &Package) -> String {
 }
 
 /// Returns the Markdown rows of the table of points in an exercise's statement, one for each
-/// criterion that students may see.
+/// criterion.
 ///
 /// If the rubric has critical checks, a last row titled `cap_title` shows the cap: the most points
 /// that the exercise can earn unless they all pass.
 fn point_rows(package: &Package, cap_title: &str) -> Vec<String> {
     let mut rows = Vec::new();
     for criterion in package.rubric.criteria() {
-        if criterion.visibility != Visibility::Public {
-            continue;
-        }
-
         let mut title = criterion.title.get(locale::current()).to_owned();
         if criterion.manual {
             title += &format!(" *({})*", tr!("statement-by-hand"));

@@ -36,8 +36,7 @@ pub struct HandoutArgs {
     /// Leave out the compiled judges and baselines; the handout then runs only the public tests
     #[arg(long)]
     public_only: bool,
-    /// Include undisclosed criteria and the weights of hidden checks, so that marks equal the
-    /// instructor's
+    /// Include the weights of hidden checks, so that marks equal the instructor's
     #[arg(long)]
     full_rubrics: bool,
     /// Also write the handout as a .tar.gz file, and its checksum as FILE.sha256; `{arch}` in the

@@ -12,7 +12,7 @@ use moulinette_model::advise;
 use moulinette_model::exact::Exact;
 use moulinette_model::ids::{CheckId, ExerciseId};
 use moulinette_model::locale::{self, Language};
-use moulinette_model::rubric::{Criterion, Rule, Visibility};
+use moulinette_model::rubric::{Criterion, Rule};
 use moulinette_model::rules::CourseRules;
 use moulinette_report as report;
 use moulinette_score as score;
@@ -235,18 +235,10 @@ fn tags(criterion: &Criterion) -> Vec<String> {
     if let Some(each) = criterion.cost_per_finding() {
         tags.push(format!("{each} off per finding"));
     }
-    if criterion.visibility == Visibility::Undisclosed {
-        tags.push("undisclosed".to_owned());
-    }
 
-    // Scaling to 100 and a criterion's cap make the points differ from those in the rubric's file.
+    // Scaling to 100 makes the points differ from those in the rubric's file.
     if criterion.factor != Exact::ONE {
-        let written = criterion.cap.unwrap_or(criterion.points);
-        tags.push(format!("scaled from {written}"));
-    }
-    if criterion.cap.is_some() {
-        let uncapped = criterion.factor.times(&criterion.points.into()).round();
-        tags.push(format!("capped from {uncapped}"));
+        tags.push(format!("scaled from {}", criterion.points));
     }
     tags
 }

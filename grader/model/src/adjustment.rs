@@ -16,8 +16,8 @@ use super::scale::Scale;
 pub struct Decisions {
     /// The changes to marks, in the file's order.
     pub adjustments: BTreeMap<String, Vec<Adjustment>>,
-    /// The instructor's selections of the attempt that counts, which override the course's rule.
-    pub choices: BTreeMap<String, Choice>,
+    /// The number, from 1, of the attempt that counts in spite of the course's rule.
+    pub choices: BTreeMap<String, usize>,
     /// The reasons why students are excused from the assignment.
     pub excused: BTreeMap<String, String>,
 }

@@ -34,9 +34,6 @@ impl Dated {
 /// A place in `course.toml` that sets a date.
 #[derive(Debug, Clone, PartialEq, Eq, derive_more::Display)]
 pub enum Origin {
-    /// The exercise's entry in `[late.exercises]`.
-    #[display("`[late.exercises]`")]
-    Exercise,
     /// The assignment with this name.
     #[display("assignment `{_0}`")]
     Assignment(String),
@@ -65,17 +62,17 @@ impl CourseRules {
     /// [`CourseRules::require_one_due_date`].
     pub fn dates(&self, assignment: Option<&str>, exercise: &ExerciseId) -> Dates {
         if let Some(name) = assignment {
-            return self.dates_in(self.assignment(name), exercise);
+            return self.dates_in(self.assignment(name));
         }
 
         // `None` sorts first, so an assignment without a release is the first to be released.
         let first_released = self.assignments_of(exercise).min_by_key(|it| it.release);
-        let due_in = |assignment| time(&self.dates_in(Some(assignment), exercise).due);
+        let due_in = |assignment| time(&self.dates_in(Some(assignment)).due);
         let last_due = self.dated(exercise).max_by_key(|it| due_in(it));
 
         Dates {
-            release: self.dates_in(first_released, exercise).release,
-            due: self.dates_in(last_due, exercise).due,
+            release: self.dates_in(first_released).release,
+            due: self.dates_in(last_due).due,
         }
     }
 
@@ -89,30 +86,15 @@ impl CourseRules {
         }
     }
 
-    /// Returns the due date of `exercise` in the selected assignment.
+    /// Returns the due date of `exercise` in the selected assignment, or the student's personal
+    /// due date if there is one.
     pub fn due(&self, exercise: &ExerciseId) -> Option<Timestamp> {
+        if let Some(&personal) = self.late.personal_dues.get(exercise) {
+            return Some(personal);
+        }
+
         let dates = self.dates(self.selected_assignment.as_deref(), exercise);
         time(&dates.due)
-    }
-
-    /// Returns the due date of `exercise` for a student in `section`. If the section has no date of
-    /// its own, this is [`CourseRules::due`].
-    pub fn section_due(&self, section: &str, exercise: &ExerciseId) -> Option<Timestamp> {
-        if let Some(assignment) = self.due_assignment(exercise)
-            && let Some(due) = assignment.section_due(section)
-        {
-            return Some(due);
-        }
-        self.due(exercise)
-    }
-
-    /// Returns the assignment that sets the due date of `exercise`, if one does.
-    pub fn due_assignment(&self, exercise: &ExerciseId) -> Option<&Assignment> {
-        let dates = self.dates(self.selected_assignment.as_deref(), exercise);
-        match dates.due?.origin {
-            Origin::Assignment(name) => self.assignment(&name),
-            Origin::Exercise | Origin::Course => None,
-        }
     }
 
     /// Returns whether `exercise` is released at `now`. An exercise is released unless it belongs
@@ -123,41 +105,31 @@ impl CourseRules {
 
     /// Returns the time until which students may not see the results of the hidden checks of
     /// `exercise`, or `None` if they may see them at `now`. That time is the end of the grace
-    /// period after the latest due date of any section.
+    /// period after the due date.
     pub fn withheld_until(&self, exercise: &ExerciseId, now: Timestamp) -> Option<Timestamp> {
         if self.hidden_results != HiddenResults::AfterDue {
             return None;
         }
 
-        let mut last_due = self.due(exercise)?;
-        if let Some(assignment) = self.due_assignment(exercise) {
-            for &section_due in assignment.sections.values() {
-                last_due = last_due.max(section_due);
-            }
-        }
-
+        let due = self.due(exercise)?;
         let grace = SignedDuration::from_mins(self.late.grace_minutes.into());
-        let end = last_due.checked_add(grace).unwrap_or(Timestamp::MAX);
+        let end = due.checked_add(grace).unwrap_or(Timestamp::MAX);
         (now <= self.late.end_of_due_time(end)).then_some(end)
     }
 
     /// Checks that the lateness of `exercise` can be assessed without guessing its assignment.
     /// Either an assignment is selected, or all assignments of the exercise that have dates agree
-    /// on the due date, also for each section.
+    /// on the due date.
     pub fn require_one_due_date(&self, exercise: &ExerciseId) -> Result<(), AmbiguousDueDate> {
         if self.selected_assignment.is_some() {
             return Ok(());
         }
 
-        // Compare each assignment that has dates with the due date that would be used, and with the
-        // assignment which that date comes from.
+        // Compare each assignment that has dates with the due date that would be used.
         let due = self.due(exercise);
-        let due_assignment = self.due_assignment(exercise);
         for assignment in self.dated(exercise) {
-            let has_same_due = time(&self.dates_in(Some(assignment), exercise).due) == due;
-            let has_same_sections =
-                due_assignment.is_none_or(|other| other.sections == assignment.sections);
-            if !has_same_due || !has_same_sections {
+            let has_same_due = time(&self.dates_in(Some(assignment)).due) == due;
+            if !has_same_due {
                 return Err(AmbiguousDueDate {
                     exercise: exercise.clone(),
                     assignments: self
@@ -170,7 +142,7 @@ impl CourseRules {
         Ok(())
     }
 
-    fn dates_in(&self, assignment: Option<&Assignment>, exercise: &ExerciseId) -> Dates {
+    fn dates_in(&self, assignment: Option<&Assignment>) -> Dates {
         let mut release = None;
         let mut assignment_due = None;
         if let Some(assignment) = assignment {
@@ -179,10 +151,8 @@ impl CourseRules {
             assignment_due = Dated::new(assignment.due, origin);
         }
 
-        // The most specific due date wins.
-        let exercise_due = Dated::new(self.late.exercises.get(exercise).copied(), Origin::Exercise);
         let course_due = Dated::new(self.late.due, Origin::Course);
-        let due = exercise_due.or(assignment_due).or(course_due);
+        let due = assignment_due.or(course_due);
         Dates { release, due }
     }
 
@@ -210,17 +180,6 @@ impl Assignment {
     /// is always released.
     pub fn is_released(&self, now: Timestamp) -> bool {
         self.release.is_none_or(|release| release <= now)
-    }
-
-    /// Returns the due date of `section`, if the section has its own. The name is compared without
-    /// regard to upper and lower case.
-    pub fn section_due(&self, section: &str) -> Option<Timestamp> {
-        for (name, due) in &self.sections {
-            if name.to_lowercase() == section.to_lowercase() {
-                return Some(*due);
-            }
-        }
-        None
     }
 }
 

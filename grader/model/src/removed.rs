@@ -6,8 +6,29 @@
 /// an option starts with `--`.
 const REMOVED: &[(&[&str], &str)] = &[
     (
-        &["moulinette term"],
+        &[
+            "moulinette term",
+            "term",
+            "assignment.weight",
+            "assignment.category",
+        ],
         "total the marks in your LMS or in a spreadsheet (see docs/totals.md)",
+    ),
+    (
+        &["assignment.max_free_late_days"],
+        "give a student more days in the roster's column `extension_days`, or in Moodle",
+    ),
+    (
+        &["criterion.visibility"],
+        "let students see the criterion, and keep private advice for markers in its `note`",
+    ),
+    (
+        &["criterion.cap"],
+        "write the cap as `points`, and put spare checks into a criterion with `bonus = true`",
+    ),
+    (
+        &["choice.rule"],
+        "name the attempt with `attempt = N`, or set `attempts` for everybody in course.toml",
     ),
     (
         &["late.exercises"],
@@ -15,7 +36,7 @@ const REMOVED: &[(&[&str], &str)] = &[
     ),
     (
         &["assignment.sections"],
-        "give the section's students their date in the roster's column `due`",
+        "set `due` to the earliest date, and put later dates into the roster's column `due`",
     ),
     (
         &["moulinette merge", "--partition"],

@@ -52,18 +52,13 @@ pub struct Criterion {
     /// The points of all the criterion's checks together, as written in the rubric's file. The hand
     /// mark of a manual criterion is out of these points.
     pub points: Points,
-    /// The most points that the criterion can earn, if that is less than `points`. A few checks may
-    /// then fail without loss.
-    pub cap: Option<Points>,
-    /// The factor by which `points`, `cap` and `per_finding` are multiplied, so that the rubric's
-    /// points add up to 100.
+    /// The factor by which `points` and `per_finding` are multiplied, so that the rubric's points
+    /// add up to 100.
     pub factor: Exact,
     /// Whether the criterion's points come on top of the 100.
     pub bonus: bool,
     /// Whether the criterion is marked by hand. It then has no checks.
     pub manual: bool,
-    /// Whether students see the criterion.
-    pub visibility: Visibility,
     /// How passed checks become points.
     pub rule: Rule,
     /// The points that each finding of a lint costs. If this is `None`, a lint with any finding
@@ -104,19 +99,6 @@ pub enum Rule {
     Proportional,
     /// All points if every check passes, otherwise none.
     AllOrNothing,
-}
-
-/// The readers who see a criterion.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "lowercase")]
-pub enum Visibility {
-    /// Everybody.
-    #[default]
-    Public,
-    /// Instructors and markers only.
-    // Scorecards call this value `hidden`, and scripts may read that name.
-    #[serde(rename(serialize = "hidden"), alias = "hidden")]
-    Undisclosed,
 }
 
 /// Point deductions by kind of finding.
@@ -170,16 +152,6 @@ pub enum RubricError {
         /// The index of the criterion.
         criterion: usize,
     },
-    /// A criterion's cap is 0, or is above the criterion's points.
-    #[error("invalid cap of {cap} for {points} points")]
-    Cap {
-        /// The index of the criterion.
-        criterion: usize,
-        /// The cap.
-        cap: Points,
-        /// The criterion's points.
-        points: Points,
-    },
     /// A check is assigned twice.
     #[error("`{check}` already belongs to criterion `{owner}`")]
     OwnedTwice {
@@ -202,7 +174,7 @@ impl Criterion {
 
     /// Returns the most points that the criterion can earn, out of the exercise's 100.
     pub fn max_points(&self) -> Exact {
-        self.scale(self.cap.unwrap_or(self.points))
+        self.scale(self.points)
     }
 
     /// Returns the most points that the criterion can earn ([`Criterion::max_points`]), rounded for
@@ -460,15 +432,6 @@ fn validate_criterion(index: usize, criterion: &Criterion) -> Vec<RubricError> {
     let mut errors = Vec::new();
     if criterion.points == Points::ZERO || criterion.factor == Exact::ZERO {
         errors.push(RubricError::NoPoints { criterion: index });
-    }
-    if let Some(cap) = criterion.cap
-        && (cap == Points::ZERO || cap > criterion.points)
-    {
-        errors.push(RubricError::Cap {
-            criterion: index,
-            cap,
-            points: criterion.points,
-        });
     }
     if criterion.checks.is_empty() && !criterion.manual {
         errors.push(RubricError::NoChecks { criterion: index });

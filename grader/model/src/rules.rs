@@ -108,8 +108,6 @@ pub struct Assignment {
     pub due: Option<Timestamp>,
     /// The address of the assignment's page in Moodle.
     pub moodle: Option<String>,
-    /// The dates that replace `due`, by the name of a roster's section.
-    pub sections: BTreeMap<String, Timestamp>,
 }
 
 /// A letter scale in descending order. The last letter starts at 0, so every mark has one.
@@ -163,10 +161,10 @@ pub struct LatePolicy {
     pub max_days: u32,
     /// The smallest percentage of the mark that is kept by work that is at most `max_days` late.
     pub floor: f64,
-    /// The due date of the exercises that have no date of their own or from an assignment.
+    /// The due date of the exercises that have no date from an assignment.
     pub due: Option<Timestamp>,
-    /// Due dates of single exercises.
-    pub exercises: BTreeMap<ExerciseId, Timestamp>,
+    /// One student's due dates, by exercise. Only a class sets these, from its roster.
+    pub personal_dues: BTreeMap<ExerciseId, Timestamp>,
 }
 
 impl CourseRules {
@@ -233,7 +231,7 @@ impl LatePolicy {
             max_days: 0,
             floor: 0.0,
             due: None,
-            exercises: BTreeMap::new(),
+            personal_dues: BTreeMap::new(),
         }
     }
 

@@ -16,7 +16,7 @@ pub(crate) struct CriterionPoints {
     /// The earned and possible points of each check, in the criterion's order. These points are
     /// rounded, and only used for display.
     pub(crate) checks: Vec<(CheckId, Score)>,
-    /// The points that the criterion earned, limited to the criterion's cap.
+    /// The points that the criterion earned.
     pub(crate) earned: Exact,
 }
 
@@ -86,14 +86,11 @@ pub(crate) fn score(
         checks.push((id.clone(), Score { earned, possible }));
     }
 
-    let uncapped = match hand_mark(criterion, hand) {
+    let earned = match hand_mark(criterion, hand) {
         Some(mark) if criterion.manual => criterion.scale(mark.points),
         _ => points_of(criterion, earns_points),
     };
-    CriterionPoints {
-        checks,
-        earned: uncapped.min(criterion.max_points()),
-    }
+    CriterionPoints { checks, earned }
 }
 
 /// Scores a criterion of lints, in which each finding costs `cost_per_finding` out of the
@@ -119,11 +116,11 @@ fn deduct_findings(
         .iter()
         .map(|(id, _)| cost_of_findings(id))
         .sum();
-    let uncapped = points_of(criterion, has_examined_code).saturating_sub(&total_cost);
+    let total = points_of(criterion, has_examined_code).saturating_sub(&total_cost);
 
     // The findings of one lint may cost more than the lint is worth. The excess is taken from the
-    // other lints, so that the points shown add up to at most `uncapped`.
-    let mut remaining = uncapped.round();
+    // other lints, so that the points shown add up to at most `total`.
+    let mut remaining = total.round();
     let mut checks = Vec::new();
     for ((id, _), possible) in criterion.checks.iter().zip(rounded_check_points(criterion)) {
         let mut earned = Points::ZERO;
@@ -138,7 +135,7 @@ fn deduct_findings(
 
     CriterionPoints {
         checks,
-        earned: uncapped.min(criterion.max_points()),
+        earned: total,
     }
 }
 
@@ -161,8 +158,7 @@ pub(crate) fn earning_rule(
     move |id: &CheckId| !earns_nothing && verdict_of(id).is_pass()
 }
 
-/// Returns the points that the `selected` checks of `criterion` are worth together. The criterion's
-/// own `cap`, an optional limit on what the criterion can earn, is not applied.
+/// Returns the points that the `selected` checks of `criterion` are worth together.
 pub(crate) fn points_of(criterion: &Criterion, selected: impl Fn(&CheckId) -> bool) -> Exact {
     criterion
         .weight(selected)
@@ -188,7 +184,7 @@ pub fn rounded_check_points(criterion: &Criterion) -> impl Iterator<Item = Point
 
 /// Returns the points of a check of weight 1.
 fn points_per_weight(criterion: &Criterion) -> Exact {
-    let points = criterion.scale(criterion.points);
+    let points = criterion.max_points();
     let total_weight = criterion.weight(|_| true);
     points.over(&total_weight)
 }

@@ -3,7 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::criteria::{self, FindingCounts, Hand};
-use crate::scorecard::{CapScore, CheckScore, CriterionScore, ExerciseScore, Score, State};
+use crate::scorecard::{
+    CapScore, CheckScore, CriterionScore, ExerciseScore, Score, State, Visibility,
+};
 use crate::{checks, completion, count, penalties, requirements, stand_in, trust};
 use moulinette_model::exact::Exact;
 use moulinette_model::ids::CheckId;
@@ -211,7 +213,7 @@ fn describe_criterion(
         rule: criterion.rule,
         per_finding: criterion.cost_per_finding(),
         bonus: criterion.bonus,
-        visibility: criterion.visibility,
+        visibility: Visibility::Public,
         manual: criterion.manual,
         awaiting: criterion.manual && hand.is_none(),
         comment,

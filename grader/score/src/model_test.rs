@@ -41,9 +41,9 @@ fn offset(second: i64) -> i64 {
 fn every_combination_of_date_keys_matches_the_model() {
     let id = exercise_id("ex00");
     let first = WINTER.end - 1;
-    for combination in 0..3i64.pow(6) {
-        // Each of six keys is absent or has one of two dates. The keys 0 and 2 are the releases of
-        // two assignments, 1 and 3 their due dates, 4 the course's due date, and 5 the exercise's.
+    for combination in 0..3i64.pow(5) {
+        // Each of five keys is absent or has one of two dates. The keys 0 and 2 are the releases of
+        // two assignments, 1 and 3 their due dates, and 4 the course's due date.
         let date = |key: u32| {
             Some(first - 1 + combination / 3i64.pow(key) % 3).filter(|date| *date >= first)
         };
@@ -57,17 +57,15 @@ fn every_combination_of_date_keys_matches_the_model() {
 
         let mut text =
             "[late]\ngrace_minutes = 0\npercent_per_day = 1\nmax_days = 1\nfloor = 0\n".to_owned();
-        text += &(line("due", 4) + &line("exercises.ex00", 5));
+        text += &line("due", 4);
         for key in [0, 2] {
             text += &format!("[[assignment]]\nname = '{key}'\nexercises = ['ex00']\n");
             text += &(line("release", key) + &line("due", key + 1));
         }
 
-        let due = |key: u32| date(5).or(date(key + 1)).or(date(4));
-        let is_possible = |key| {
-            let mut dues = [due(key), date(key + 1)].into_iter().flatten();
-            dues.all(|due| date(key).is_none_or(|release| release < due))
-        };
+        let due = |key: u32| date(key + 1).or(date(4));
+        let is_possible =
+            |key| due(key).is_none_or(|due| date(key).is_none_or(|release| release < due));
         let rules = parse(&text);
         assert_eq!(rules.is_some(), is_possible(0) && is_possible(2), "{text}");
         let Some(mut rules) = rules else { continue };
@@ -171,16 +169,11 @@ fn sample(id: &str, rules: &CourseRules, random: &mut TestRng) -> Sample {
     let mut failed = Vec::new();
     let mut sum = 0;
     for (at, (checks, points)) in CHECKS.into_iter().zip([first, 100 - first, 7]).enumerate() {
-        let spare = pick(random, &[0, 0, 9]);
         let rule = pick(random, &["proportional", "proportional", "all-or-nothing"]);
         text += &format!(
             "[[criterion]]\nid = 'c{at}'\ntitle = 'x'\nchecks = {checks:?}\nrule = '{rule}'\n"
         );
-        text += &format!(
-            "points = {}\ncap = {points}\nbonus = {}\n",
-            points + spare,
-            at == 2
-        );
+        text += &format!("points = {points}\nbonus = {}\n", at == 2);
 
         let mut passed = 0;
         let mut total = 0;
@@ -195,7 +188,7 @@ fn sample(id: &str, rules: &CourseRules, random: &mut TestRng) -> Sample {
         }
 
         if rule == "proportional" || passed == total {
-            let earned = (UNIT * (points + spare) * passed / total).min(UNIT * points);
+            let earned = UNIT * points * passed / total;
             sum += match at {
                 0 if is_voided => 0,
                 1 if is_voided => earned * 100 / points,

@@ -29,23 +29,19 @@ const VERDICTS: [Verdict; 8] = [
 struct Shape {
     weights: Vec<f64>,
     is_all_or_nothing: bool,
-    /// The points above the cap. With none, there is no cap.
-    spare_points: u64,
     /// The points that the criterion gets if enough of the 100 are left.
     wanted_points: u64,
 }
 
 fn shapes() -> impl Strategy<Value = Shape> {
     let weights = proptest::collection::vec(0.0..=10.0f64, 1..6);
-    let spare_points = prop_oneof![Just(0), 1u64..500];
-    (weights, any::<bool>(), spare_points, 1u64..5000).prop_map(
-        |(weights, is_all_or_nothing, spare_points, wanted_points)| Shape {
+    (weights, any::<bool>(), 1u64..5000).prop_map(|(weights, is_all_or_nothing, wanted_points)| {
+        Shape {
             weights,
             is_all_or_nothing,
-            spare_points,
             wanted_points,
-        },
-    )
+        }
+    })
 }
 
 /// Builds criterion number `index`, which can earn `possible` hundredths.
@@ -56,10 +52,7 @@ fn build_criterion(index: usize, shape: Shape, possible: u64) -> Criterion {
     let names: Vec<&str> = ids.iter().map(String::as_str).collect();
 
     let mut built = criterion(&format!("c{index}"), 1.0, &names);
-    built.points = Points::from_hundredths(possible + shape.spare_points);
-    if shape.spare_points > 0 {
-        built.cap = Some(Points::from_hundredths(possible));
-    }
+    built.points = Points::from_hundredths(possible);
     if shape.is_all_or_nothing {
         built.rule = Rule::AllOrNothing;
     }

@@ -21,7 +21,7 @@ use moulinette_model::message::Message;
 use moulinette_model::points::{Points, Weight};
 use moulinette_model::reason::Reason;
 use moulinette_model::result::{Digests, ExerciseDigests, SandboxReport};
-use moulinette_model::rubric::{Rule, Visibility};
+use moulinette_model::rubric::Rule;
 use moulinette_model::run_results::{CompileError, Counterexample};
 use moulinette_model::scale::Scale;
 use moulinette_model::verdict::{Finding, FindingKind, Resource, Verdict};
@@ -34,6 +34,7 @@ mod timing;
 mod translation;
 
 pub(crate) use critical::triggers_cap;
+pub(crate) use redaction::Visibility;
 pub use timing::{CheckTiming, ExerciseTiming, Timing};
 
 /// The version of the scorecard's format. A reader refuses any other version.
@@ -125,8 +126,8 @@ pub struct Scorecard {
 
 /// The intended reader of a scorecard or report.
 ///
-/// Students see neither a private seed, nor undisclosed criteria, nor the points of hidden checks. Of a
-/// secret check they see only the verdict. They do see every counterexample, finding and penalty.
+/// Students see neither a private seed nor the points of hidden checks. Of a secret check they see
+/// only the verdict. They do see every counterexample, finding and penalty.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum Audience {
@@ -289,7 +290,6 @@ pub struct CriterionScore {
     /// Whether the criterion's points come on top of the 100.
     pub bonus: bool,
     /// Whether students see the criterion.
-    #[schemars(with = "String", extend("enum" = ["public", "hidden"]))]
     pub(crate) visibility: Visibility,
     /// Whether the criterion is marked by hand.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]

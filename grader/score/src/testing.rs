@@ -9,7 +9,7 @@ use moulinette_model::exercise::{Exercise, Network, ProcessLimits, Requirement};
 use moulinette_model::ids::{CheckId, ExerciseId};
 use moulinette_model::points::{Points, Weight};
 use moulinette_model::result::{Digests, ExerciseDigests, ExerciseResult, SandboxReport, Session};
-use moulinette_model::rubric::{Criterion, Penalties, Penalty, Rubric, Rule, Visibility};
+use moulinette_model::rubric::{Criterion, Penalties, Penalty, Rubric, Rule};
 use moulinette_model::run_results::{CheckRecord, RunResults};
 use moulinette_model::verdict::{Finding, FindingKind, Verdict};
 
@@ -39,11 +39,9 @@ pub fn criterion(id: &str, worth: f64, checks: &[&str]) -> Criterion {
         id: id.parse().expect("a criterion id"),
         title: id.into(),
         points: points(worth),
-        cap: None,
         factor: Exact::ONE,
         bonus: false,
         manual: false,
-        visibility: Visibility::Public,
         rule: Rule::Proportional,
         per_finding: None,
         note: None,

@@ -104,23 +104,6 @@ fn a_group_of_all_or_nothing_earns_nothing_if_one_check_fails() {
 }
 
 #[test]
-fn a_cap_forgives_a_few_checks() {
-    let mut merge = criterion("merge", 40.0, &["spec/a", "spec/b", "spec/c", "spec/d"]);
-    merge.cap = Some(points(30.0));
-    let subject = subject("ex00", vec![merge, criterion("order", 70.0, &["hidden/d"])]);
-    assert_eq!(
-        single(subject.graded(PASSED, &[("spec/b", FAILED)], vec![])).percentage,
-        Points::FULL
-    );
-
-    let two = [("spec/b", FAILED), ("spec/c", FAILED)];
-    assert_eq!(
-        single(subject.graded(PASSED, &two, vec![])).percentage,
-        points(90.0)
-    );
-}
-
-#[test]
 fn a_bonus_is_on_top_of_the_hundred() {
     let mut criteria = two_criteria();
     criteria.push(Criterion {
@@ -394,7 +377,7 @@ fn each_exercise_may_have_its_own_due_date() {
         percent_per_day: 50.0,
         max_days: 9,
         due: Some(time("2026-11-01T00:00:00Z")),
-        exercises,
+        personal_dues: exercises,
         ..LatePolicy::none()
     };
     let rules = CourseRules {
@@ -463,10 +446,11 @@ fn contradictory_rubrics_are_refused() {
 
 #[test]
 fn a_student_does_not_see_what_hidden_checks_are_worth() {
-    let mut criteria = two_criteria();
-    criteria[1].visibility = moulinette_model::rubric::Visibility::Undisclosed;
-    let subject = subject("ex00", criteria);
-    let card = card(&[subject.graded(PASSED, &[("hidden/d", FAILED)], vec![])]);
+    let subject = subject("ex00", two_criteria());
+    let mut card = card(&[subject.graded(PASSED, &[("hidden/d", FAILED)], vec![])]);
+
+    // A scorecard of version 3.0 can hide a whole criterion.
+    card.exercises[0].criteria[1].visibility = crate::scorecard::Visibility::Hidden;
     let seen = card.clone().for_audience(Audience::Student);
     let exercise = &seen.exercises[0];
     assert_eq!(exercise.criteria.len(), 1);

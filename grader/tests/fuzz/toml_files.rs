@@ -20,7 +20,7 @@ crates = [\"serde\", \"tokio\"]\nnetwork = \"loopback\"\nallows = [\"std::fs\"]\
 
 const RUBRIC: &str = "exercise = \"ex07\"\n[[criterion]]\nid = \"ids\"\ntitle = \"Identifiants\"\npoints = 60.5\n\
 checks = [\"spec/a\", \"hidden/b\"]\nweights = { \"hidden/b\" = 2.0 }\nrule = \"all-or-nothing\"\n\
-[[criterion]]\nid = \"cost\"\ntitle = \"Coût\"\npoints = 45\ncap = 39.5\nchecks = [\"budget/c\"]\n\
+[[criterion]]\nid = \"cost\"\ntitle = \"Coût\"\npoints = 39.5\nchecks = [\"budget/c\"]\n\
 [penalties]\npolicy = { each = 5, cap = 20 }\n";
 
 const PIECES: &[&str] = &[

@@ -6,85 +6,17 @@ use serde_json::json;
 
 use moulinette_model::exact::Exact;
 use moulinette_model::ids::{CheckId, CheckKind};
-use moulinette_model::points::{Points, Weight};
-use moulinette_model::rubric::{Criterion, Rubric, Rule, Visibility};
+use moulinette_model::points::Weight;
+use moulinette_model::rubric::{Criterion, Rubric};
 
-/// Returns a rubric's `criteria` in the form that a handout publishes, without their private
-/// details. The value of each check that students can see stays the same.
-///
-/// In a public criterion, all hidden checks get their mean weight. The undisclosed criteria, which
-/// only instructors see, are merged without their titles and weights. This gives at most four
-/// criteria: one for each combination of `bonus` and `manual`.
+/// Returns a rubric's `criteria` in the form that a handout publishes: the hidden checks of each
+/// criterion get their mean weight. The value of every other check stays the same.
 pub(super) fn redact(criteria: &[Criterion]) -> Vec<Criterion> {
-    let mut published = Vec::new();
-    let mut undisclosed = Vec::new();
-    for criterion in criteria {
-        if criterion.visibility == Visibility::Public {
-            let mut criterion = criterion.clone();
-            average_hidden_weights(&mut criterion.checks);
-            published.push(criterion);
-        } else {
-            undisclosed.push(criterion);
-        }
-    }
-
-    for id in MERGED_IDS {
-        let mut group = undisclosed.clone();
-        group.retain(|criterion| merged_id(criterion) == id);
-        if !group.is_empty() {
-            published.push(merge(id, &group));
-        }
+    let mut published = criteria.to_vec();
+    for criterion in &mut published {
+        average_hidden_weights(&mut criterion.checks);
     }
     published
-}
-
-/// The IDs of the criteria into which a handout merges the criteria that students must not see, in
-/// the order in which they are published.
-const MERGED_IDS: [&str; 4] = [
-    "undisclosed",
-    "undisclosed-bonus",
-    "undisclosed-manual",
-    "undisclosed-manual-bonus",
-];
-
-/// Returns the ID of the merged criterion that an undisclosed `criterion` becomes part of. The ID
-/// is one of [`MERGED_IDS`].
-fn merged_id(criterion: &Criterion) -> String {
-    let manual = if criterion.manual { "-manual" } else { "" };
-    let bonus = if criterion.bonus { "-bonus" } else { "" };
-    format!("undisclosed{manual}{bonus}")
-}
-
-/// Merges the undisclosed criteria in `group` into one criterion called `id`, so that a handout
-/// reveals neither their titles nor their weights. The result has all their checks, with equal
-/// weights, and the sum of their points. `group` is not empty, and its members agree on `bonus` and
-/// `manual`.
-fn merge(id: &str, group: &[&Criterion]) -> Criterion {
-    let mut checks = BTreeMap::new();
-    for criterion in group {
-        for (check, _) in &criterion.checks {
-            checks.insert(check.clone(), Weight::default());
-        }
-    }
-    let value: Exact = group.iter().map(|criterion| criterion.max_points()).sum();
-
-    Criterion {
-        id: id.to_owned().try_into().expect("the ID is valid"),
-        title: "Other checks".into(),
-        // A criterion is worth `points` times `factor`. Points are rounded, so the factor carries
-        // the exact value.
-        points: Points::FULL,
-        factor: value.over(&Exact::hundred()),
-        cap: None,
-        bonus: group[0].bonus,
-        manual: group[0].manual,
-        visibility: Visibility::Undisclosed,
-        rule: Rule::Proportional,
-        per_finding: None,
-        checks: checks.into_iter().collect(),
-        note: None,
-        deductions: Vec::new(),
-    }
 }
 
 /// Gives each hidden check the mean weight of the hidden checks, which keeps their total.
@@ -136,7 +68,6 @@ fn to_table(criterion: &Criterion) -> serde_json::Value {
         "title": criterion.title,
         "points": criterion.points,
         "bonus": criterion.bonus,
-        "visibility": criterion.visibility,
         "rule": criterion.rule,
         "checks": checks,
         "weights": weights,
@@ -145,9 +76,6 @@ fn to_table(criterion: &Criterion) -> serde_json::Value {
     // These keys are written only if they differ from their defaults.
     if criterion.manual {
         table["manual"] = json!(true);
-    }
-    if let Some(cap) = criterion.cap {
-        table["cap"] = json!(cap);
     }
     if let Some(each) = criterion.per_finding {
         table["per_finding"] = json!(each);
@@ -166,7 +94,7 @@ mod tests {
     use moulinette_model::rules::CourseRules;
 
     #[test]
-    fn undisclosed_manual_criteria_stay_manual_without_their_titles() {
+    fn manual_criteria_stay_manual() {
         let id = "ex00".parse().unwrap();
         let course = moulinette_course::testing::built_in_course();
         let catalog = Catalog::read(&course, std::slice::from_ref(&id)).unwrap();
@@ -175,7 +103,7 @@ mod tests {
             |text: &str| config::rubric("", text, &id, &package.checks, &CourseRules::default());
         let text = "exercise = 'ex00'
             criterion = [{ id = 'all', title = 'All', points = 80, checks = ['*'] },
-                { id = 'oral', title = 'Private', points = 20, manual = true, visibility = 'undisclosed' }]";
+                { id = 'oral', title = 'Oral', points = 20, manual = true }]";
 
         let rubric = parse(text).unwrap();
         assert_eq!(
@@ -184,7 +112,6 @@ mod tests {
         );
 
         let published = to_toml(&rubric, &redact(rubric.criteria())).unwrap();
-        assert!(!published.contains("Private"));
         assert_eq!(
             parse(&published).unwrap().automatic_points(),
             Exact::from(80)
@@ -217,7 +144,7 @@ mod tests {
             let parse = |text: &str| {
                 config::rubric("", text, &id, &package.checks, &CourseRules::default()).unwrap()
             };
-            let mut criteria = package.rubric.criteria().to_vec();
+            let criteria = package.rubric.criteria().to_vec();
             assert_eq!(
                 parse(&to_toml(&package.rubric, &criteria).unwrap()),
                 package.rubric
@@ -228,11 +155,8 @@ mod tests {
             let voided = package.rubric.clone().void(void).unwrap();
             assert_eq!(parse(&to_toml(&voided, voided.criteria()).unwrap()), voided);
 
-            criteria[0].visibility = Visibility::Undisclosed;
-            criteria[0].title = "Private title".into();
             let text = to_toml(&package.rubric, &redact(&criteria)).unwrap();
-            assert!(!text.contains("Private title"));
-            for (redacted, original) in parse(&text).criteria().iter().zip(&criteria[1..]) {
+            for (redacted, original) in parse(&text).criteria().iter().zip(&criteria) {
                 let total = |criterion: &Criterion| {
                     criterion
                         .checks

@@ -9,7 +9,7 @@ use super::shares;
 use crate::{CliError, Common, output, selection, session};
 use moulinette_course::catalog::{Catalog, Invalid, Package};
 use moulinette_course::{Course, Origin, config};
-use moulinette_model::dates::{self, Dated, Dates};
+use moulinette_model::dates::{Dated, Dates};
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::points::Points;
 use moulinette_model::rules::{CourseRules, HiddenResults};
@@ -45,7 +45,6 @@ pub(super) fn run(common: &Common) -> Result<String, CliError> {
     let mut warnings = point_warnings(&catalog);
     warnings.extend(fraction_warning("pass_mark", rules.pass_mark));
     warnings.extend(fraction_warning("critical_cap", rules.critical_cap));
-    warnings.extend(date_warnings(rules));
     warnings.extend(withholding_warning(rules));
     warnings.extend(catalog.packages.values().filter_map(unassigned_warning));
     for package in catalog.packages.values() {
@@ -207,7 +206,7 @@ fn list_dates(
 fn describe_dates(rules: &CourseRules, assignment: Option<&str>, id: &ExerciseId) -> String {
     let dates = rules.dates(assignment, id);
     let named = assignment.and_then(|name| rules.assignment(name));
-    if named.is_some_and(|it| it.takes_moodle_due()) && !rules.late.exercises.contains_key(id) {
+    if named.is_some_and(|it| it.takes_moodle_due()) {
         let release = show_date(rules, &dates.release);
         return format!("\n    release: {release}\n    due:     as in Moodle");
     }
@@ -220,7 +219,7 @@ fn describe_dates(rules: &CourseRules, assignment: Option<&str>, id: &ExerciseId
         Err(ambiguous) if assignment.is_none() => {
             format!("differs between `{}`", ambiguous.assignments.join("`, `"))
         }
-        _ => show_date(rules, &dates.due) + &list_sections(rules, &dates.due),
+        _ => show_date(rules, &dates.due),
     };
     format!("\n    release: {release}\n    due:     {due}")
 }
@@ -231,21 +230,6 @@ fn show_date(rules: &CourseRules, date: &Option<Dated>) -> String {
         Some(Dated { time, origin }) => format!("{}, from {origin}", show_time(rules, *time)),
         None => "none".to_owned(),
     }
-}
-
-/// Lists the dates that replace `due` for sections of the roster, each on a new line.
-fn list_sections(rules: &CourseRules, due: &Option<Dated>) -> String {
-    let mut text = String::new();
-    if let Some(due) = due
-        && let dates::Origin::Assignment(name) = &due.origin
-        && let Some(assignment) = rules.assignment(name)
-    {
-        for (section, time) in &assignment.sections {
-            let date = show_time(rules, *time);
-            text += &format!("\n    due:     {date}, for section `{section}`");
-        }
-    }
-    text
 }
 
 fn show_time(rules: &CourseRules, time: Timestamp) -> String {
@@ -341,45 +325,6 @@ fn fraction_warning(key: &str, value: Points) -> Option<String> {
     ))
 }
 
-/// Returns a warning for each exercise whose own due date replaces several due dates at once: the
-/// dates of several assignments, or the dates of the sections of a class.
-///
-/// The table `[late.exercises]` of course.toml gives single exercises a due date of their own,
-/// which takes precedence over the dates of their assignments.
-fn date_warnings(rules: &CourseRules) -> Vec<String> {
-    let mut warnings = Vec::new();
-    for id in rules.late.exercises.keys() {
-        let mut assignments = Vec::from_iter(&rules.assignments);
-        assignments.retain(|assignment| assignment.exercises.contains(id));
-
-        let mut names_with_due_date = Vec::new();
-        for assignment in &assignments {
-            if assignment.due.is_some() {
-                names_with_due_date.push(assignment.name.as_str());
-            }
-        }
-        if names_with_due_date.len() > 1 {
-            warnings.push(format!(
-                "`[late.exercises]` replaces the due date of {id} in all of `{}`; to move only one, give {id} an \
-                 assignment of its own",
-                names_with_due_date.join("`, `")
-            ));
-        }
-
-        for assignment in assignments {
-            if assignment.sections.is_empty() {
-                continue;
-            }
-            warnings.push(format!(
-                "`[late.exercises]` gives {id} one due date for all students, in place of the `sections` of `{}`; to \
-                 keep dates by section, remove the entry, and give {id} an assignment of its own",
-                assignment.name
-            ));
-        }
-    }
-    warnings
-}
-
 /// Returns a warning if the course withholds hidden results until the due date, but some exercises
 /// have no due date.
 fn withholding_warning(rules: &CourseRules) -> Option<String> {
@@ -427,21 +372,5 @@ mod tests {
         assert!(warning(0.55).unwrap().contains("write `55` for 55 %"));
         assert_eq!(warning(0.0), None);
         assert_eq!(warning(50.0), None);
-    }
-
-    #[test]
-    fn replacing_the_dates_of_sections_is_warned_of() {
-        let warnings = |exercise: &str| {
-            let text = format!(
-                "time_zone = 'UTC'\npass_mark = 50\nletter = [{{ letter = 'A', from = 0 }}]
-                [late]\ngrace_minutes = 0\npercent_per_day = 10\nmax_days = 9\nfloor = 0
-                exercises.{exercise} = 2027-01-12
-                [[assignment]]\nname = 'lab'\nexercises = ['ex00']\ndue = 2027-01-10\nsections.tuesday = 2027-01-11"
-            );
-            let known = ["ex00", "ex01"].map(str::to_owned);
-            date_warnings(&config::course("course.toml", &text, &known).unwrap()).concat()
-        };
-        assert!(warnings("ex00").contains("in place of the `sections` of `lab`"));
-        assert_eq!(warnings("ex01"), "");
     }
 }

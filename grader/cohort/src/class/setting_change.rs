@@ -63,10 +63,7 @@ impl Change {
         }
 
         // Nobody removes these by editing a number, so their loss suggests an old copy of a file.
-        let is_decision = self.is_personal()
-            || self.is_void()
-            || self.is_due_date()
-            || self.key.starts_with("late.exercises.");
+        let is_decision = self.is_personal() || self.is_void() || self.is_due_date();
         let drops_decision = is_decision && self.new.is_none();
         let returns_to_earlier_value = superseded.contains(&(self.setting(), self.new.clone()));
         drops_decision || returns_to_earlier_value
@@ -114,10 +111,9 @@ impl Change {
         self.key.starts_with("void.")
     }
 
-    /// Returns whether the changed setting is the due date of the course, an assignment or a
-    /// section.
+    /// Returns whether the changed setting is the due date of the course or of an assignment.
     pub(crate) fn is_due_date(&self) -> bool {
-        self.key.ends_with(".due") || self.key.contains(".sections.")
+        self.key.ends_with(".due")
     }
 }
 

@@ -16,7 +16,7 @@ use crate::uploads::work::NO_UPLOAD;
 use crate::{Attention, Class, ClassState, CohortError, Concern, Student};
 use moulinette_course::catalog::Invalid;
 use moulinette_course::config::{self, Member};
-use moulinette_model::adjustment::{Adjustment, Change, Choice, Decisions};
+use moulinette_model::adjustment::{Adjustment, Change, Decisions};
 use moulinette_model::scale::Scale;
 
 mod conversion;
@@ -89,7 +89,7 @@ pub(crate) fn import(
     };
     let mut recorder = Recorder::new(&earlier);
     for student in class.state.everyone() {
-        if let Some(&Choice::Attempt(number)) = decisions.choices.get(student.id.as_str()) {
+        if let Some(&number) = decisions.choices.get(student.id.as_str()) {
             let versions = Vec::from_iter(view.chosen_version(student, number));
             recorder.record_attempt(&name_choice(student), number, versions);
         }
@@ -144,22 +144,17 @@ fn record_adjustment(
     recorder.record(name, versions, Some(scale.maximum()));
 }
 
-/// Returns the instructor's `[[choice]]` for `student`, if there is one. Returns `None` if the
+/// Returns the attempt that a `[[choice]]` names for `student`, if any. Returns `None` if the
 /// chosen attempt number now refers to another upload than the instructor meant, as after a move to
 /// another team.
 pub(crate) fn valid_choice(
     state: &ClassState,
     decisions: &Decisions,
     student: &Student,
-) -> Option<Choice> {
-    let choice = *decisions.choices.get(student.id.as_str())?;
-    if let Choice::Attempt(number) = choice {
-        let versions = state.judged_versions(&name_choice(student), Some(number), student);
-        if versions.is_empty() {
-            return None;
-        }
-    }
-    Some(choice)
+) -> Option<usize> {
+    let number = *decisions.choices.get(student.id.as_str())?;
+    let versions = state.judged_versions(&name_choice(student), Some(number), student);
+    (!versions.is_empty()).then_some(number)
 }
 
 /// Returns the adjustments that apply to the student's attempt with this `number`, which counts
@@ -210,8 +205,7 @@ pub(crate) fn select(
         } else if let (Some(named), Some(counted)) = (adjustment.attempt, number) {
             // If the best attempt counts, a penalty can also make an earlier attempt the best.
             let is_penalty = matches!(adjustment.change, Change::Subtract(_));
-            let is_chosen =
-                valid_choice(state, decisions, student) == Some(Choice::Attempt(counted));
+            let is_chosen = valid_choice(state, decisions, student) == Some(counted);
             let would_end = named < counted || (is_penalty && !is_chosen);
 
             let has_successor = adjustments_of(student, decisions)

@@ -5,7 +5,7 @@ use serde::Serialize;
 use moulinette_course::catalog::Catalog;
 use moulinette_model::ids::{CriterionId, ExerciseId};
 use moulinette_model::points::Points;
-use moulinette_model::rubric::{PreparedDeduction, Visibility};
+use moulinette_model::rubric::PreparedDeduction;
 
 /// A criterion with `manual = true`. `Display` writes the criterion's name, such as `ex00/design`.
 #[derive(Debug, Clone, Serialize, derive_more::Display)]
@@ -21,8 +21,6 @@ pub struct ManualCriterion {
     pub(crate) title: String,
     /// The most points that the criterion can earn, as written in the rubric.
     pub(crate) maximum: Points,
-    /// Whether students see neither the criterion nor its comments.
-    pub(crate) is_undisclosed: bool,
     /// The rubric's advice for markers, in Markdown.
     pub note: Option<String>,
     /// The deductions that the rubric prepares.
@@ -45,7 +43,6 @@ impl ManualCriterion {
                     id: criterion.id.clone(),
                     title: criterion.title.default_wording().to_owned(),
                     maximum: criterion.points,
-                    is_undisclosed: criterion.visibility != Visibility::Public,
                     note: criterion.note.clone(),
                     deductions: criterion.deductions.clone(),
                 });

@@ -30,18 +30,18 @@ struct Site {
     roster: Option<&'static str>,
 }
 
-fn course(maximum: u32, visibility: &str) -> Course {
-    course_with(maximum, visibility, "")
+fn course(maximum: u32) -> Course {
+    course_with(maximum, "")
 }
 
 /// Returns the course, with `more_lines` at the end of its manual criterion.
-fn course_with(maximum: u32, visibility: &str, more_lines: &str) -> Course {
+fn course_with(maximum: u32, more_lines: &str) -> Course {
     let rules = "pass_mark = 50\nletter = [{ letter = 'A', from = 0 }]\n\
         penalties = { warning = { each = 0, cap = 0 }, missing_docs = { each = 0, cap = 0 } }\n";
     let rubric = format!(
         "exercise = 'ex'\n[[criterion]]\nid = 'tests'\ntitle = 'Tests'\npoints = 80\nchecks = ['*']\n\
          [[criterion]]\nid = 'design'\ntitle = 'Design'\npoints = {maximum}\nmanual = true\n\
-         visibility = '{visibility}'\n{more_lines}"
+         {more_lines}"
     );
     fixture::course(
         &["ex"],
@@ -50,10 +50,10 @@ fn course_with(maximum: u32, visibility: &str, more_lines: &str) -> Course {
 }
 
 impl Site {
-    fn new(visibility: &str) -> Self {
+    fn new() -> Self {
         let site = Self {
             fixture: Fixture::new(),
-            course: course(20, visibility),
+            course: course(20),
             answer: "First answer",
             roster: None,
         };
@@ -182,7 +182,7 @@ fn deduction(points: u32, replaces: &[&str]) -> DeductionEdit {
 
 #[test]
 fn changed_deduction_reaches_everyone_and_two_changes_at_once_wait() {
-    let site = Site::new("public");
+    let site = Site::new();
     site.define("bob", "1", deduction(3, &[]));
     site.save("bob", "2", "ada", comment("a", 1, "", Some("names")));
     site.save(
@@ -214,7 +214,7 @@ fn changed_deduction_reaches_everyone_and_two_changes_at_once_wait() {
 
 #[test]
 fn disagreement_waits_and_keeps_both_comments() {
-    let site = Site::new("public");
+    let site = Site::new();
     for (marker, start) in [("bob", 12), ("eve", 15)] {
         site.save(marker, "1", "ada", points(start));
         site.save(
@@ -239,7 +239,7 @@ fn disagreement_waits_and_keeps_both_comments() {
 
 #[test]
 fn resubmission_waits_until_marks_are_carried_over_with_their_lines() {
-    let site = Site::new("public");
+    let site = Site::new();
     site.define("bob", "1", deduction(3, &[]));
     site.save("bob", "2", "ada", comment("a", 2, "", Some("names")));
     site.run(&[("ada", &format!("// New.\n{CODE}")), ("cy", CODE)], false)
@@ -262,7 +262,7 @@ fn resubmission_waits_until_marks_are_carried_over_with_their_lines() {
 
 /// Returns a class in which Ada has resubmitted after Bob marked her.
 fn resubmitted() -> Site {
-    let site = Site::new("public");
+    let site = Site::new();
     site.save("bob", "1", "ada", points(12));
     site.save("bob", "2", "ada", comment("a", 1, "Bob's words", None));
     site.run(&[("ada", &format!("{CODE}// New.\n")), ("cy", CODE)], false)
@@ -341,9 +341,9 @@ fn dismissed_marks_can_be_reopened() {
 
 #[test]
 fn points_out_of_another_maximum_wait() {
-    let mut site = Site::new("public");
+    let mut site = Site::new();
     site.save("bob", "1", "ada", points(12));
-    site.course = course(40, "public");
+    site.course = course(40);
     assert_eq!(site.rescore()[0], "ada ");
     assert!(
         site.attention()
@@ -353,7 +353,7 @@ fn points_out_of_another_maximum_wait() {
 
 #[test]
 fn cut_off_damaged_and_outdated_files_are_noticed() {
-    let site = Site::new("public");
+    let site = Site::new();
     site.save("bob", "1", "ada", points(12));
     let first = site.fixture.read(BOBS_FILE);
     site.fixture
@@ -379,24 +379,8 @@ fn cut_off_damaged_and_outdated_files_are_noticed() {
 }
 
 #[test]
-fn comments_on_an_undisclosed_criterion_stay_out_of_the_report() {
-    let site = Site::new("undisclosed");
-    site.define("bob", "1", deduction(3, &[]));
-    site.save("bob", "2", "ada", comment("a", 1, "Private", Some("names")));
-    site.save("bob", "3", "ada", comment("b", 2, "Public remark", None));
-    assert_eq!(site.rescore()[0], "ada 97.00");
-
-    let report = site.report();
-    assert!(
-        report.contains("Public remark")
-            && !report.contains("Private")
-            && !report.contains("Unclear")
-    );
-}
-
-#[test]
 fn invalid_edits_are_rejected() {
-    let site = Site::new("public");
+    let site = Site::new();
     site.save("bob", "1", "ada", comment("a", 1, "Mine", None));
     for edit in [
         points(21),
@@ -418,7 +402,7 @@ impl Site {
 
 #[test]
 fn changed_answer_makes_the_marks_of_a_team_wait() {
-    let mut site = Site::new("public");
+    let mut site = Site::new();
     site.roster = Some("id,team\nada,red\ncy,red");
     site.run(&[("ada", CODE), ("cy", CODE)], true).unwrap();
     site.save("bob", "1", "cy", points(12));
@@ -454,7 +438,7 @@ fn old_comment_beside_new_points_waits_alone() {
 
 #[test]
 fn waiting_points_hold_back_the_mark_for_an_exercise_that_is_missing_now() {
-    let site = Site::new("public");
+    let site = Site::new();
     site.save("bob", "1", "ada", points(12));
     site.rescore();
 

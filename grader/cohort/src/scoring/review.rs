@@ -52,9 +52,7 @@ pub(crate) fn review(scorer: &Scorer<'_>, entry: &mut Entry<'_>) {
 
     // The section comes from the roster, which has no line for the author of an unmatched upload.
     let has_matched_work = row.attempt.is_some() && !student.is_unmatched_author;
-    if has_matched_work {
-        items.extend(review_section(scorer.catalog, student));
-    }
+    if has_matched_work {}
     if scorer.class.state.unlisted.contains(&student.id) {
         let text = "missing from the latest roster, and kept; `--remove ID` takes a student out of the class";
         items.push(Attention::new(Concern::Roster, text));
@@ -317,31 +315,6 @@ fn review_withholding(class: &Class, card: &Scorecard) -> Option<Attention> {
     let command = advise!("rescore {} --apply", class.dir.display());
     let text = format!("the report leaves out hidden checks; run `{command}` after {time}");
     Some(Attention::new(Concern::Withheld, text))
-}
-
-/// Returns a remark if an assignment has due dates by section, but no date for the student's
-/// section.
-fn review_section(catalog: &Catalog, student: &Student) -> Option<Attention> {
-    for id in catalog.packages.keys() {
-        let Some(assignment) = catalog.rules.due_assignment(id) else {
-            continue;
-        };
-        if assignment.sections.is_empty() || assignment.section_due(&student.section).is_some() {
-            continue;
-        }
-
-        let problem = match student.section.as_str() {
-            "" => "no `section` in the roster".to_owned(),
-            section => format!("the section `{section}` is not in course.toml"),
-        };
-        let sections: Vec<&str> = assignment.sections.keys().map(String::as_str).collect();
-        let text = format!(
-            "{problem}, so the assignment's own due date applies; its `sections` are `{}`",
-            sections.join("`, `")
-        );
-        return Some(Attention::new(Concern::Roster, text));
-    }
-    None
 }
 
 fn has_due_date(catalog: &Catalog) -> bool {

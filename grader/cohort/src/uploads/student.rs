@@ -76,8 +76,6 @@ pub struct Student {
     pub(crate) on_roster: bool,
     /// The name of the team. Its members have the same upload.
     pub(crate) team: String,
-    /// The section, which may have due dates of its own.
-    pub(crate) section: String,
     /// The submission time of the upload that counts. In a line of a roster, this is the time that
     /// the roster gives.
     pub(crate) submitted_at: Option<Timestamp>,
@@ -163,12 +161,11 @@ impl Student {
         &self.attempts[number - 1]
     }
 
-    /// Returns the student's due date for `exercise`: the date of the student's section plus the
-    /// days of extension, or the personal due date if that is later. Returns `None` if the exercise
-    /// has no due date.
+    /// Returns the student's due date for `exercise`: the course's date plus the days of extension,
+    /// or the personal due date if that is later. Returns `None` if the exercise has no due date.
     pub(crate) fn due_date(&self, rules: &CourseRules, exercise: &ExerciseId) -> Option<Timestamp> {
-        let section_due = rules.section_due(&self.section, exercise)?;
-        let local_due = section_due.to_zoned(rules.time_zone.clone());
+        let course_due = rules.due(exercise)?;
+        let local_due = course_due.to_zoned(rules.time_zone.clone());
         let extension = Span::new().days(i64::from(self.extension_days));
         let extended = local_due.saturating_add(extension).timestamp();
 

@@ -5,8 +5,7 @@ use serde::Deserialize;
 
 use super::source::{Source, parse};
 use crate::diagnostic::Diagnostic;
-use moulinette_model::adjustment::{Adjustment, Change, Choice, Decisions};
-use moulinette_model::attempts::AttemptRule;
+use moulinette_model::adjustment::{Adjustment, Change, Decisions};
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::points::Points;
 use moulinette_model::scale::Scale;
@@ -64,7 +63,7 @@ struct AdjustmentTable {
     reason: String,
 }
 
-/// The attempt that counts for a `student` or a `team`, given by either `attempt` or `rule`.
+/// The attempt that counts for a `student` or a `team`.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[schemars(deny_unknown_fields)]
 struct ChoiceTable {
@@ -74,9 +73,7 @@ struct ChoiceTable {
     team: Option<String>,
     /// The number of the attempt, from 1.
     #[schemars(range(min = 1))]
-    attempt: Option<u32>,
-    /// The rule that replaces the course's.
-    rule: Option<AttemptRule>,
+    attempt: u32,
 }
 
 /// Parses the instructor's decisions in `text`, the contents of the `adjustments.toml` at `path`:
@@ -187,28 +184,17 @@ impl<'a> Reader<'a, '_> {
     /// A choice for a student wins over a choice for the student's team, whichever comes first in
     /// the file.
     fn add_choice(&mut self, table: &ChoiceTable, path: &str) {
-        let attempt = table.attempt.map(|number| number as usize);
-        let choice = match (attempt, table.rule) {
-            (Some(number), None) => Choice::Attempt(number),
-            (None, Some(rule)) => Choice::Rule(rule),
-            _ => {
-                let message = "expected exactly one of `attempt` and `rule`";
-                let remedy = "write `attempt = N`, or `rule = \"best\"` or `\"latest\"`";
-                self.source.report(path, message, remedy);
-                return;
-            }
-        };
-
+        let attempt = table.attempt as usize;
         let ids = self.find_students(
             table.student.as_deref(),
             table.team.as_deref(),
-            attempt,
+            Some(attempt),
             path,
         );
         let is_personal = table.student.is_some();
         for id in ids {
             if is_personal || !self.decisions.choices.contains_key(id) {
-                self.decisions.choices.insert(id.to_owned(), choice);
+                self.decisions.choices.insert(id.to_owned(), attempt);
             }
         }
     }
@@ -305,17 +291,17 @@ mod tests {
     #[test]
     fn a_choice_for_a_student_overrides_that_for_the_team() {
         let valid =
-            "[[choice]]\nstudent = 'alice'\nrule = 'best'\n[[choice]]\nteam = 'red'\nattempt = 2";
+            "[[choice]]\nstudent = 'alice'\nattempt = 1\n[[choice]]\nteam = 'red'\nattempt = 2";
         assert_eq!(
             Vec::from_iter(parse(valid).unwrap().choices.into_values()),
-            [Choice::Rule(AttemptRule::Best), Choice::Attempt(2)]
+            [1, 2]
         );
         for (old, new, line) in [
             ("= 2", "= 3", 6),
             ("= 2", "= 0", 6),
             ("red", "blue", 5),
             ("team = 'red'", "student = 'alice'", 4),
-            ("rule = 'best'", "", 1),
+            ("attempt = 1", "", 1),
         ] {
             assert_eq!(
                 parse(&valid.replace(old, new)).unwrap_err()[0].line(),

@@ -102,9 +102,6 @@ struct LateTable {
     floor: f64,
     /// The due date of exercises that have no other.
     due: Option<DateValue>,
-    /// Due dates of single exercises. They override all others.
-    #[serde(default)]
-    exercises: BTreeMap<ExerciseId, DateValue>,
 }
 
 #[derive(Debug, Deserialize, JsonSchema)]
@@ -123,9 +120,6 @@ struct AssignmentTable {
     due: Option<DateValue>,
     /// The address of the assignment's page in Moodle, for `sync`. Without `due`, Moodle's date counts.
     moodle: Option<String>,
-    /// The dates that replace `due`, by the `section` of the roster.
-    #[serde(default)]
-    sections: BTreeMap<String, DateValue>,
 }
 
 /// A date with an optional time and UTC offset, quoted or not.

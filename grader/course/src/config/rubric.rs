@@ -19,7 +19,6 @@ use moulinette_model::locale::{self, tr};
 use moulinette_model::points::Points;
 use moulinette_model::rubric::{
     Criterion, Critical, Penalties, Penalty, PreparedDeduction, Rubric, RubricError, Rule,
-    Visibility,
 };
 use moulinette_model::rules::CourseRules;
 use moulinette_model::verdict_rules::VerdictRules;
@@ -107,9 +106,6 @@ struct CriterionTable {
     /// Weights by selector. Other checks weigh 1. A check of weight 0 runs, but does not count.
     #[serde(default)]
     weights: BTreeMap<String, CheckWeight>,
-    /// The most that the criterion can earn, if less than `points`.
-    #[schemars(extend("minimum" = 0.01))]
-    cap: Option<Points>,
     /// The factor by which the criterion's points are multiplied. The command `handout` writes this
     /// key in place of rescaled points, which could need more than two decimals.
     #[schemars(skip)]
@@ -117,9 +113,6 @@ struct CriterionTable {
     /// Whether its points come on top of the 100.
     #[serde(default)]
     bonus: bool,
-    /// Whether students see the criterion.
-    #[serde(default)]
-    visibility: Visibility,
 }
 
 impl PenaltyOverrides {
@@ -222,7 +215,6 @@ fn validate_manual(index: usize, table: &CriterionTable, source: &mut Source<'_>
         ("checks", !table.checks.is_empty()),
         ("weights", !table.weights.is_empty()),
         ("rule", table.rule != Rule::default()),
-        ("cap", table.cap.is_some()),
         ("per_finding", table.per_finding.is_some()),
     ];
     for (key, is_given) in keys {
@@ -304,13 +296,11 @@ fn build_criteria(
             id: table.id,
             title: table.title,
             points: table.points,
-            cap: table.cap,
             // Only the rubric files of handouts have the key `factor`. In every rubric,
             // `Rubric::new` later rescales the factors so that the points add up to 100.
             factor: table.factor.unwrap_or(Exact::ONE),
             bonus: table.bonus,
             manual: table.manual,
-            visibility: table.visibility,
             rule: table.rule,
             per_finding: table.per_finding,
             note: table.note,
@@ -405,7 +395,6 @@ fn path_of(error: &RubricError, last_regular: usize) -> String {
         RubricError::DuplicateCriterion { criterion, .. } => (criterion, "id"),
         RubricError::NoChecks { criterion } => (criterion, "checks"),
         RubricError::NoPoints { criterion } => (criterion, "points"),
-        RubricError::Cap { criterion, .. } => (criterion, "cap"),
         RubricError::OwnedTwice { criterion, .. } => (criterion, "checks"),
     };
     format!("criterion.{index}.{key}")
@@ -419,7 +408,6 @@ fn remedy_for(error: &RubricError) -> &'static str {
             "select checks, write `manual = true`, or remove the criterion"
         }
         RubricError::NoPoints { .. } => "give it points, or remove it",
-        RubricError::Cap { .. } => "write a cap above 0 and at most `points`",
         RubricError::OwnedTwice { .. } => "list its ID in exactly one criterion",
     }
 }

@@ -10,9 +10,10 @@ use moulinette_model::check::CheckInfo;
 use moulinette_model::exercise::{Exercise, Network};
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::points::Points;
-use moulinette_model::rubric::{Rubric, Rule, Visibility};
+use moulinette_model::rubric::{Rubric, Rule};
 use moulinette_model::rules::CourseRules;
 
+mod removed;
 mod verdict_rules;
 
 const EXERCISE: &str = r#"id = "ex07"
@@ -61,8 +62,7 @@ rule = "all-or-nothing"
 [[criterion]]
 id = "cost"
 title = "Coût"
-points = 45
-cap = 39.5
+points = 39.5
 checks = ["budget/parse-growth"]
 
 [[criterion]]
@@ -71,7 +71,6 @@ title = "Extra"
 points = 5
 checks = ["budget/parse-time"]
 bonus = true
-visibility = "undisclosed"
 
 [penalties]
 missing_docs = { each = 0.5, cap = 5 }
@@ -207,10 +206,7 @@ fn a_rubric_is_read_as_it_is_written() {
         (Rule::AllOrNothing, 2.0)
     );
     assert_eq!(cost.possible(), Points::rounded(39.5));
-    assert_eq!(
-        (extra.bonus, extra.visibility, read.bonus()),
-        (true, Visibility::Undisclosed, Points::rounded(5.0))
-    );
+    assert_eq!((extra.bonus, read.bonus()), (true, Points::rounded(5.0)));
     assert_eq!(read.penalties().policy.cap, Points::rounded(20.0));
     assert_eq!(
         read.penalties().warning.cap,
@@ -265,7 +261,6 @@ fn rubric_errors_name_their_line() {
             ("60.5", "33.333", "two decimals"),
             ("2.0", "nan", "finite"),
             ("2.0", "-1", "negative"),
-            ("39.5", "46", "invalid cap"),
             ("points = 5", "points = 0", "no points"),
             ("cost", "ids", "duplicate criterion"),
             ("extra", "Extra marks", "invalid criterion ID"),
@@ -317,11 +312,6 @@ fn course_errors_name_their_line() {
                 "cannot be represented",
             ),
             ("2027-01-31", "2027-03-28T02:30:00", "clocks change"),
-            (
-                "floor = 30",
-                "floor = 30, exercises.ex07 = 2027-01-17",
-                "`first` is due at or before",
-            ),
             ("50", "10\nscale = 20", "write `50` for 10 out of 20"),
             ("critical_cap = 55", "scale = 0", "not a scale"),
         ],
@@ -530,23 +520,21 @@ fn assignment_dates_are_in_the_course_time_zone() {
     rules.selected_assignment = Some("first".to_owned());
     assert_eq!(rules.due(&id()), Some(time("2027-01-31T22:59:59Z")));
 
-    rules.late.exercises.insert(id(), time("2027-01-20T00:00Z"));
+    rules
+        .late
+        .personal_dues
+        .insert(id(), time("2027-01-20T00:00Z"));
     assert_eq!(rules.due(&id()), Some(time("2027-01-20T00:00Z")));
 }
 
 #[test]
-fn hidden_results_wait_for_the_latest_section() {
-    let sections = "due = 2027-01-31\nsections = { a = 2027-01-30, b = 2027-02-02 }";
-    let text = format!(
-        "hidden_results = 'after-due'\n{}",
-        COURSE.replace("due = 2027-01-31", sections)
-    );
+fn hidden_results_wait_for_the_grace_period() {
+    let text = format!("hidden_results = 'after-due'\n{COURSE}");
     let mut rules = read_course(&text).unwrap();
     rules.selected_assignment = Some("first".to_owned());
     let until = rules.withheld_until(&id(), jiff::Timestamp::MIN);
 
-    assert_eq!(until, "2027-02-03T00:29:59+01:00".parse().ok());
-    assert!(read_course(&text.replace("01-30", "01-17")).is_err());
+    assert_eq!(until, "2027-02-01T00:29:59+01:00".parse().ok());
 }
 
 #[test]

@@ -46,7 +46,7 @@ pub struct Options {
     /// Whether the handout leaves out hidden checks and budgets, and with them everything compiled
     /// from a reference.
     pub public_only: bool,
-    /// Whether the handout keeps undisclosed criteria and the weights of hidden checks.
+    /// Whether the handout keeps the weights of hidden checks.
     pub full_rubrics: bool,
     /// Whether the handout keeps the secret tests. Such a handout is not for students.
     pub secret_tests: bool,

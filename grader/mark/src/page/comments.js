@@ -41,7 +41,7 @@ export function renderCard(comment, actions = []) {
   const where = place && (isAtLine ? describePlace(place) : `${place.file}, ${describePlace(place)}`);
   const when = comment.isPending ? "not saved yet" : comment.time && formatTime(comment.time);
   const carrier = comment.author && `carried over by ${comment.marker}`;
-  const facts = [criterion?.title, criterion?.is_undisclosed && "not shown to students", where, carrier, when];
+  const facts = [criterion?.title, where, carrier, when];
 
   return h(isMine(comment) ? "article.card.comment.mine" : "article.card.comment", {},
     h("header", {},

@@ -171,7 +171,7 @@ function renderCriterion(criterion) {
   const attributes = { "data-name": criterion.name, "data-stage": marks.stage, "onfocusin": () => activate(criterion) };
   return h("section.criterion", { ...attributes, onclick: (event) => event.target.closest("button") || activate(criterion) },
     h("header", {},
-      h("h3", {}, titleOf(criterion), criterion.is_undisclosed && h("small.faint", {}, " not shown to students")),
+      h("h3", {}, titleOf(criterion)),
       h("span.score", {}, h("strong", {}, describeScore(marks)), ` / ${criterion.maximum}`)),
     isMissing(criterion) ? h("small.faint", {}, "Not handed in, so it needs no points.") : renderScale(criterion),
     renderNote(criterion.note),

@@ -32,9 +32,8 @@ export function startComment() {
   const exercise = activeCriterion()?.exercise ?? state.work.exercises[0]?.id;
   const subject = selection() ?? { exercise };
 
-  // A remark that is made while marking an undisclosed criterion must not reach the student by accident.
   const active = activeCriterion();
-  const isAboutActive = active?.exercise === subject.exercise && (active.is_undisclosed || state.settings.criterion);
+  const isAboutActive = active?.exercise === subject.exercise && state.settings.criterion;
   const criterion = isAboutActive ? active.name : null;
   open({ id: newId(), ...subject, criterion, text: "" }, false);
 }
@@ -69,7 +68,7 @@ function open(comment, isSaved) {
     canDeduct && !isSaved && renderChips(comment),
     h("footer", {},
       canDeduct && h("button.quiet", { onclick: keepAsDeduction }, "Keep as a deduction"),
-      h("span.faint", {}, renderReaders(comment) || "Saved as you type"),
+      h("span.faint", {}, "Saved as you type"),
       h("button", { onclick: closeEditor }, "Done ", kbd("Esc"))));
 
   editor = { comment, element, field, isSaved };
@@ -81,25 +80,6 @@ function open(comment, isSaved) {
 }
 
 const criteriaOf = (comment) => takenCriteria().filter((criterion) => criterion.exercise === comment.exercise);
-
-/** Lets the marker choose whether the student reads the comment, if any criterion is undisclosed. */
-function renderReaders(comment) {
-  const undisclosed = state.class.criteria.filter((criterion) => criterion.is_undisclosed);
-  if (undisclosed.length === 0 || comment.deduction) return null;
-
-  const isUndisclosed = findCriterion(comment.criterion)?.is_undisclosed;
-  const shown = h("option", { value: isUndisclosed ? "" : (comment.criterion ?? "") }, "The student reads this");
-  const others = undisclosed
-    .filter((criterion) => criterion.exercise === comment.exercise)
-    .map(({ name, title }) => h("option", { value: name, selected: name === comment.criterion }, `Undisclosed: ${title}`));
-
-  const onchange = (event) => {
-    editor.comment = { ...editor.comment, criterion: event.target.value || null };
-    if (editor.isSaved) saveComment(editor.comment);
-    editor.field.focus();
-  };
-  return h("select", { "aria-label": "Readers", onchange }, shown, others);
-}
 
 /**
  * Shows a button for each existing deduction in the editor, so that the marker can apply one

@@ -11,7 +11,7 @@ use moulinette_model::locale::msg;
 use moulinette_model::points::{Points, Weight};
 use moulinette_model::reason::Reason;
 use moulinette_model::result::{Digests, ExerciseDigests, ExerciseResult, SandboxReport, Session};
-use moulinette_model::rubric::{Criterion, Penalties, Penalty, Rubric, Rule, Visibility};
+use moulinette_model::rubric::{Criterion, Penalties, Penalty, Rubric, Rule};
 use moulinette_model::rules::{CourseRules, LatePolicy, Letter, Letters};
 use moulinette_model::run_results::{
     CheckRecord, CompileError, Counterexample, CounterexampleStep, Measurement, RunResults,
@@ -52,11 +52,9 @@ fn criterion(id: &str, title: &str, points: f64, checks: &[&str]) -> Criterion {
         id: id.parse().expect("a criterion id"),
         title: title.into(),
         points: number(points),
-        cap: None,
         factor: Exact::ONE,
         bonus: false,
         manual: false,
-        visibility: Visibility::Public,
         rule: Rule::Proportional,
         per_finding: None,
         note: None,
@@ -97,10 +95,7 @@ fn rubric(exercise: &str) -> Rubric {
                 &["hidden/nodes_are_listed", "hidden/bytes_survive"],
             )
         },
-        Criterion {
-            visibility: Visibility::Undisclosed,
-            ..cost
-        },
+        cost,
         Criterion {
             bonus: true,
             ..criterion("threads", "Threads", 5.0, &["hidden/threads"])
@@ -446,7 +441,7 @@ fn rules() -> CourseRules {
     let late = LatePolicy {
         percent_per_day: 10.0,
         max_days: 7,
-        exercises: [(
+        personal_dues: [(
             "ex00".parse().expect("an id"),
             "2026-11-21T23:59:00Z".parse().expect("a time"),
         )]

@@ -1,12 +1,24 @@
 //! Removes from a scorecard the parts that only instructors may see.
 
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
 use super::secret::{SecretCheck, SecretTiming};
 use super::{Audience, ExerciseScore, Scorecard};
 use moulinette_model::ids::CheckKind;
-use moulinette_model::rubric::Visibility;
 
 /// The default seed, which everybody knows.
 const PUBLIC_SEED: u64 = 0;
+
+/// The readers who see a criterion.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "lowercase")]
+pub(crate) enum Visibility {
+    /// Everybody.
+    Public,
+    /// Instructors. Only a scorecard from before version 4.0 can have this value.
+    Hidden,
+}
 
 impl Scorecard {
     /// Redacts the scorecard for `audience`. Redaction cannot be undone.

@@ -26,18 +26,13 @@ fn assert_contains_all(text: &str, parts: &[&str]) {
 
 const ASSIGNMENTS: &str =
     "[[assignment]]\nname = 'hw'\nexercises = ['ex00']\nrelease = 2027-01-18\ndue = 2027-01-31
-    sections.b = 2027-02-02
     [[assignment]]\nname = 'resit'\nexercises = ['ex00', 'ex01']\ndue = 2027-06-30T12:00:00";
 
 #[test]
 fn rubric_check_lists_files_dates_and_worthless_checks() {
     let scratch = scratch();
     let root = scratch.path();
-    write_course(
-        root,
-        "",
-        &format!("{ASSIGNMENTS}\n[late.exercises]\nex01 = 2027-02-01"),
-    );
+    write_course(root, "", ASSIGNMENTS);
     let rubric =
         "exercise = 'ex00'\n[[criterion]]\nid = 'all'\ntitle = 'All'\npoints = 100\nchecks = ['*']
         weights = { 'spec/test_merge' = 0.001 }
@@ -58,11 +53,9 @@ fn rubric_check_lists_files_dates_and_worthless_checks() {
         &[
             "Read:\n  r/course.toml, r/ex00.toml\nRead, built in:\n  concepts.toml, ex01.toml,",
             "Ignored:\n  r/ex01.toml.txt\n",
-            "Assignment `sample`:\n  ex00, ex02, ex03, ex09: no dates\n",
+            "Assignment `sample`:\n  ex00, ex01, ex02, ex03, ex09: no dates\n",
             "release: 2027-01-18 00:00:00 +01:00, from assignment `hw`",
             "due:     2027-06-30 12:00:00 +02:00, from assignment `resit`",
-            "due:     2027-02-01 23:59:59 +01:00, from `[late.exercises]`",
-            "due:     2027-02-02 23:59:59 +01:00, for section `b`",
             "due:     differs between `hw`, `resit`",
         ],
     );
@@ -111,7 +104,11 @@ fn a_class_is_marked_out_of_20_and_hidden_results_wait_for_the_due_date() {
     let root = scratch.path();
     let read = |file: &str| fs::read_to_string(root.join(file)).unwrap();
     let settings = "scale = 20\nhidden_results = 'after-due'";
-    write_course(root, settings, "[late.exercises]\nex00 = 2999-01-31");
+    write_course(
+        root,
+        settings,
+        "[[assignment]]\nname = 'hw'\nexercises = ['ex00']\ndue = 2999-01-31",
+    );
     copy(
         &repository().join("tests/submissions/student/ex00"),
         &root.join("in/ada/ex00"),
@@ -145,7 +142,11 @@ fn a_class_is_marked_out_of_20_and_hidden_results_wait_for_the_due_date() {
     assert_contains_all(&read("class/canvas-gradebook.csv"), &[",50.00"]);
     assert!(!read("class/reports/ada.html").contains("hidden/"));
 
-    write_course(root, settings, "[late.exercises]\nex00 = 2001-01-31");
+    write_course(
+        root,
+        settings,
+        "[[assignment]]\nname = 'hw'\nexercises = ['ex00']\ndue = 2001-01-31",
+    );
     let adjustment = "[[adjustment]]\nstudent = 'ada'\nmark = 75\nreason = 'Oral exam'";
     fs::write(root.join("class/adjustments.toml"), adjustment).unwrap();
     let rescore = "rescore class --rubrics r --apply";

@@ -311,10 +311,13 @@ fn classroom50_download_is_its_own_roster_and_its_times_are_flagged() {
     let remark = "the download lacks the files of an earlier attempt";
     assert!(!listed.contains(remark), "{listed}");
     site.write(
-        "class/adjustments.toml",
-        "[[choice]]\nstudent = 'Ada-L'\nrule = 'best'\n",
+        "best/course.toml",
+        "attempts = 'best'\npass_mark = 50\nletter = [{ letter = 'A', from = 0 }]\n",
     );
-    let listed = site.run("rescore class --apply").expect(0).stdout;
+    let listed = site
+        .run("rescore class --rubrics best --apply")
+        .expect(0)
+        .stdout;
     assert!(listed.contains(remark), "{listed}");
 }
 

@@ -46,7 +46,6 @@ pub(super) fn of_roster_line(student: &Student, upload: &str) -> Values {
 
     let mut values = Values::new();
     values.insert(format!("{id} team"), student.team.clone());
-    values.insert(format!("{id} section"), student.section.clone());
     values.insert(format!("{id} upload"), upload.to_owned());
     values.retain(|_, cell| !cell.is_empty());
 
@@ -92,12 +91,9 @@ fn concerns_class(assignment: &Value, class: &ClassState) -> bool {
         .any(|id| is_graded(id, class))
 }
 
-/// Returns whether `key` sets the weight or the due date of an exercise that `class` does not
-/// grade.
+/// Returns whether `key` sets the weight of an exercise that `class` does not grade.
 fn is_for_other_exercise(key: &str, class: &ClassState) -> bool {
-    let exercise = key
-        .strip_prefix("weights.")
-        .or(key.strip_prefix("late.exercises."));
+    let exercise = key.strip_prefix("weights.");
     exercise.is_some_and(|id| !is_graded(id, class))
 }
 

@@ -5,7 +5,7 @@ use crate::class::work_comparison::WorkComparer;
 use crate::decisions::adjustments;
 use crate::uploads::work::NO_UPLOAD;
 use crate::{Attention, Class, CohortError, Concern, Student};
-use moulinette_model::adjustment::{Adjustment, Change, Choice, Decisions};
+use moulinette_model::adjustment::{Adjustment, Change, Decisions};
 use moulinette_model::locale::{self, tr};
 use moulinette_model::points::Points;
 
@@ -54,8 +54,7 @@ impl TeachersGrade {
     ) -> Result<bool, CohortError> {
         let state = &class.state;
         let mut comparer = WorkComparer::new(class);
-        if let Some(Choice::Attempt(number)) = adjustments::valid_choice(state, decisions, student)
-        {
+        if let Some(number) = adjustments::valid_choice(state, decisions, student) {
             let chosen = state.version_of(student, Some(number));
             return comparer.is_unchanged(None, &self.versions, &chosen);
         }

@@ -112,10 +112,9 @@ impl Standing<'_> {
             return None;
         }
 
-        // The scorecard lacks a criterion that its reader must not see, and also a criterion
-        // without points in an exercise that was not handed in.
+        // The scorecard lacks a criterion without points in an exercise that was not handed in.
         let Some(score) = exercise.criteria.iter().find(|score| score.id == *id) else {
-            return (!criterion.is_undisclosed).then_some(comment);
+            return Some(comment);
         };
         comment.criterion = Some(id.clone());
 

@@ -18,8 +18,8 @@ fn prepare(points: u32) -> String {
 
 /// Returns a class in which Ada and Cy have the prepared deduction of 3.
 fn prepared_site() -> Site {
-    let mut site = Site::new("public");
-    site.course = course_with(20, "public", &prepare(3));
+    let mut site = Site::new();
+    site.course = course_with(20, &prepare(3));
     site.save("bob", "1", "ada", comment("a", 1, "", Some(NAMES)));
     site.save("bob", "2", "cy", comment("a", 1, "Own words", Some(NAMES)));
     assert_eq!(site.rescore(), ["ada 97.00", "cy 97.00"]);
@@ -39,11 +39,11 @@ fn change(site: &Site, points: u32, is_deleted: bool) -> DeductionEdit {
 #[test]
 fn change_to_a_prepared_deduction_reaches_everyone_and_its_removal_waits() {
     let mut site = prepared_site();
-    site.course = course_with(20, "public", &prepare(5).replace("Unclear", "Vague"));
+    site.course = course_with(20, &prepare(5).replace("Unclear", "Vague"));
     assert_eq!(site.rescore(), ["ada 95.00", "cy 95.00"]);
     assert!(site.report().contains("Vague names"));
 
-    site.course = course(20, "public");
+    site.course = course(20);
     site.run(&[], true).unwrap();
     assert_eq!(site.fixture.grades(), ["ada ", "cy "]);
     assert!(site.attention().contains("the rubric no longer has the"));
@@ -55,10 +55,10 @@ fn markers_change_counts_until_the_rubrics_points_change_too() {
     site.define("eve", "1", change(&site, 1, false));
     assert_eq!(site.rescore(), ["ada 99.00", "cy 99.00"]);
 
-    site.course = course_with(20, "public", &prepare(3).replace("Unclear", "Vague"));
+    site.course = course_with(20, &prepare(3).replace("Unclear", "Vague"));
     assert_eq!(site.rescore(), ["ada 99.00", "cy 99.00"]);
 
-    site.course = course_with(20, "public", &prepare(4));
+    site.course = course_with(20, &prepare(4));
     site.run(&[], true).unwrap();
     assert_eq!(site.fixture.grades(), ["ada ", "cy "]);
     assert!(site.attention().contains("the rubric and a marker have"));

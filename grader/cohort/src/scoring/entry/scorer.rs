@@ -51,7 +51,7 @@ impl<'a> Scorer<'a> {
     /// `[[choice]]` if there is one, and otherwise by the course's rule.
     pub(crate) fn choice(&self, student: &Student) -> Choice {
         let own = adjustments::valid_choice(&self.class.state, &self.decisions, student);
-        own.unwrap_or(Choice::Rule(self.catalog.rules.attempts))
+        own.map_or(Choice::Rule(self.catalog.rules.attempts), Choice::Attempt)
     }
 
     /// Returns the student's row of grades and scorecard, for the attempt that counts. Fails if
@@ -214,7 +214,7 @@ impl<'a> Scorer<'a> {
         let mut rules = self.catalog.rules.clone();
         for id in self.catalog.packages.keys() {
             if let Some(due) = student.due_date(&self.catalog.rules, id) {
-                rules.late.exercises.insert(id.clone(), due);
+                rules.late.personal_dues.insert(id.clone(), due);
             }
         }
         rules.requires_completions = self.class.state.requires_completions;

@@ -13,7 +13,6 @@ pub(super) enum Column {
     Email,
     LmsId,
     Team,
-    Section,
     Upload,
     SubmittedAt,
     ExtensionDays,
@@ -35,13 +34,12 @@ pub(super) enum Column {
 }
 
 /// The headings that moulinette itself defines.
-const OWN: [(&str, Column); 10] = [
+const OWN: [(&str, Column); 9] = [
     ("id", Column::Id),
     ("name", Column::Name),
     ("email", Column::Email),
     ("lms_id", Column::LmsId),
     ("team", Column::Team),
-    ("section", Column::Section),
     ("upload", Column::Upload),
     ("submitted_at", Column::SubmittedAt),
     ("extension_days", Column::ExtensionDays),
@@ -225,7 +223,7 @@ fn classroom50_meaning(heading: &str) -> Option<Column> {
         "last_name" => Some(Column::LastName),
         "role" => Some(Column::Role),
         "github_id" | "score" | "max_score" | "datetime" | "submission_tag" | "submitted_by"
-        | "review_url" | "late" | "override" => Some(Column::Unused),
+        | "review_url" | "late" | "override" | "section" => Some(Column::Unused),
         _ => None,
     }
 }
@@ -236,8 +234,7 @@ fn canvas_meaning(index: usize, heading: &str) -> Option<Column> {
         (0, _) => Some(Column::Name),
         (1, _) => Some(Column::LmsId),
         (_, "sis user id" | "sis login id") => Some(Column::OtherId),
-        (_, "integration id" | "root account") => Some(Column::Unused),
-        (_, "section") => Some(Column::Section),
+        (_, "integration id" | "root account" | "section") => Some(Column::Unused),
         _ if is_total || canvas_assignment(heading).is_some() => Some(Column::Unused),
         _ => None,
     }

@@ -48,8 +48,8 @@ impl Roster {
     /// of `exercises`, or on how late a student is. `zone` is the time zone in which the roster was
     /// read.
     ///
-    /// Also removes Moodle's due date from each line where it equals a due date of the course or of
-    /// the student's section. Only personal due dates remain.
+    /// Also removes Moodle's due date from each line where it equals a due date of the course. Only
+    /// personal due dates remain.
     pub(crate) fn check_deadlines(
         &mut self,
         rules: &CourseRules,
@@ -68,7 +68,7 @@ impl Roster {
         );
 
         // Warn once for the whole class if no line of the worksheet has the course's due date.
-        if let Some(moodle_due) = self.conflicting_due(rules, exercises, last_course_due) {
+        if let Some(moodle_due) = self.conflicting_due(&course_dues, last_course_due) {
             self.warnings.push(describe_conflict(
                 moodle_due,
                 last_course_due,
@@ -80,22 +80,14 @@ impl Roster {
         self.course_due = None;
         let grace = SignedDuration::from_mins(i64::from(rules.late.grace_minutes));
         for line in &mut self.lines {
-            // Each line is one student. A section without dates of its own has the course's due
-            // dates.
-            let section_dues = section_dues(line, rules, exercises);
-            let has_course_dues = section_dues == course_dues;
-
-            // Moodle's due date is not personal if the course or the student's section has the same
-            // date. The course's date is remembered, to notice later if the course changes it.
+            // Moodle's due date is not personal if the course has the same date. The course's date
+            // is remembered, to notice later if the course changes it.
             let removed_course_due = remove_shared_due(line, &course_dues);
-            if has_course_dues {
-                self.course_due = self.course_due.max(removed_course_due);
-            }
-            remove_shared_due(line, &section_dues);
+            self.course_due = self.course_due.max(removed_course_due);
 
             // Compare the delay that Moodle shows with the delay after the student's due date.
-            let last_due = section_dues.into_iter().max().unwrap_or(last_course_due);
-            let problem = compare_delays(line, &last_due.to_zoned(rules.time_zone.clone()), grace);
+            let last_due = last_course_due.to_zoned(rules.time_zone.clone());
+            let problem = compare_delays(line, &last_due, grace);
 
             // A line that was kept from an earlier run still has that run's remark on its time.
             // Replace it.
@@ -118,12 +110,11 @@ impl Roster {
     }
 
     /// Returns Moodle's due date if it conflicts with the course. There is a conflict if no
-    /// student's due date in the worksheet equals the course's date for that student's section. If
-    /// Moodle has several dates, returns the date nearest to `course_due`.
+    /// student's due date in the worksheet equals one of `course_dues`. If Moodle has several
+    /// dates, returns the date nearest to `course_due`.
     fn conflicting_due(
         &self,
-        rules: &CourseRules,
-        exercises: &[ExerciseId],
+        course_dues: &[Timestamp],
         course_due: Timestamp,
     ) -> Option<Timestamp> {
         let mut moodle_dues = Vec::new();
@@ -132,7 +123,7 @@ impl Roster {
                 continue;
             };
             // Overrides differ from the course's date too, so one line that agrees settles it.
-            if interval.contains_any(&section_dues(line, rules, exercises)) {
+            if interval.contains_any(course_dues) {
                 return None;
             }
             moodle_dues.push(interval.latest);
@@ -141,14 +132,6 @@ impl Roster {
             .into_iter()
             .min_by_key(|due| due.duration_since(course_due).abs())
     }
-}
-
-/// Returns the due dates of `exercises` in the section of the student on `line`.
-fn section_dues(line: &Line, rules: &CourseRules, exercises: &[ExerciseId]) -> Vec<Timestamp> {
-    exercises
-        .iter()
-        .filter_map(|id| rules.section_due(&line.student.section, id))
-        .collect()
 }
 
 /// Removes Moodle's due date from `line` and returns it, if that date is one of `dues`.

@@ -114,8 +114,8 @@ impl Cells<'_> {
         })
     }
 
-    /// Reads a student from this line of a roster: their identity, team and section, and the times
-    /// that the instructor gave.
+    /// Reads a student from this line of a roster: their identity and team, and the times that the
+    /// instructor gave.
     fn student(&self) -> Result<Student, LineError> {
         let mut student = Student {
             id: self.id()?,
@@ -126,7 +126,6 @@ impl Cells<'_> {
             identifiers: [self.all_texts(Column::Id), self.all_texts(Column::OtherId)].concat(),
             on_roster: true,
             team: self.text(Column::Team).to_owned(),
-            section: self.text(Column::Section).to_owned(),
             extension_days: self.extension_days()?,
             submitted_at: self.time(Column::SubmittedAt, "submitted_at")?,
             due: self.time(Column::Due, "due")?,

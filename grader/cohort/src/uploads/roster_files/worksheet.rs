@@ -120,15 +120,14 @@ impl Line {
         let student = &mut self.student;
         let old = &old_line.student;
         fill_if_empty(&mut self.upload, &old_line.upload);
-        fill_if_empty(&mut student.section, &old.section);
         student.submitted_at = student.submitted_at.or(old.submitted_at);
         student.due = student.due.or(old.due);
         student.extension_days = student.extension_days.max(old.extension_days);
     }
 
     /// Completes this line of the roster from `worksheet_line`, the same student's line in Moodle's
-    /// worksheet. Takes Moodle's status, and fills in the name, email address, team, section and
-    /// number where this line lacks them.
+    /// worksheet. Takes Moodle's status, and fills in the name, email address, team and number
+    /// where this line lacks them.
     fn complete_from(&mut self, worksheet_line: &Self) {
         let participant = &worksheet_line.student;
 
@@ -156,7 +155,6 @@ impl Line {
         fill_if_empty(&mut student.name, &participant.name);
         fill_if_empty(&mut student.email, &participant.email);
         fill_if_empty(&mut student.team, &participant.team);
-        fill_if_empty(&mut student.section, &participant.section);
         if student.lms_id.is_empty() {
             student.lms_id.clone_from(&participant.lms_id);
             student.lms_platform = Platform::Moodle;

@@ -8,7 +8,6 @@ use jiff::tz::TimeZone;
 use super::{AssignmentTable, DateValue, LateTable, MAX_DAYS, MAX_GRACE_MINUTES};
 use crate::config::dates::{self, Bound};
 use crate::config::source::{Source, suggest};
-use moulinette_model::dates::Origin;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::rules::{Assignment, CourseRules, HiddenResults, LatePolicy};
 
@@ -67,7 +66,14 @@ impl Resolver<'_, '_> {
     ///   date.
     pub(super) fn check_dates(&mut self, rules: &CourseRules) {
         for assignment in &rules.assignments {
-            self.check_inherited_dates(rules, assignment);
+            if assignment.due.is_none() {
+                self.require_order(
+                    "late.due",
+                    &assignment.name,
+                    assignment.release,
+                    rules.late.due,
+                );
+            }
         }
 
         if rules.hidden_results == HiddenResults::AfterDue
@@ -77,28 +83,6 @@ impl Resolver<'_, '_> {
             let remedy = "set `due` in `[late]` or in an `[[assignment]]`";
             self.source
                 .report("hidden_results", "nothing has a due date", remedy);
-        }
-    }
-
-    /// Requires the due dates that an assignment takes from `[late]` to be after its release.
-    fn check_inherited_dates(&mut self, rules: &CourseRules, assignment: &Assignment) {
-        // By path, so that `late.due` is reported once, and not for each exercise.
-        let mut inherited = BTreeMap::new();
-        for id in &assignment.exercises {
-            let dates = rules.dates(Some(&assignment.name), id);
-            let Some(due) = dates.due else { continue };
-            let path = match due.origin {
-                Origin::Exercise => format!("late.exercises.{id}"),
-                Origin::Course => "late.due".to_owned(),
-                Origin::Assignment(_) => continue,
-            };
-
-            let release = dates.release.map(|release| release.time);
-            inherited.insert(path, (release, due.time));
-        }
-
-        for (path, (release, due)) in inherited {
-            self.require_order(&path, &assignment.name, release, Some(due));
         }
     }
 
@@ -161,18 +145,8 @@ impl Resolver<'_, '_> {
 
         source.require_range("late.floor", table.floor, 0.0..=100.0);
 
-        // Single exercises may have a due date of their own.
-        let mut due_by_exercise = BTreeMap::new();
-        for (id, date) in table.exercises {
-            let path = format!("late.exercises.{id}");
-            self.require_exercise(&path, &id);
-            if let Some(due) = self.resolve_due(&path, Some(date)) {
-                due_by_exercise.insert(id, due);
-            }
-        }
-
         LatePolicy {
-            exercises: due_by_exercise,
+            personal_dues: BTreeMap::new(),
             grace_minutes: table.grace_minutes,
             percent_per_day: table.percent_per_day,
             max_days: table.max_days.unwrap_or(u32::MAX),
@@ -195,13 +169,6 @@ impl Resolver<'_, '_> {
         // A release date without a time means the start of its day.
         let release = self.resolve_date(&format!("{path}.release"), table.release, Bound::Start);
 
-        // Sections of the roster may have due dates of their own.
-        let sections = self.resolve_sections(
-            &format!("{path}.sections"),
-            &table.name,
-            table.sections,
-            release,
-        );
         let due_path = format!("{path}.due");
         let due = self.resolve_due(&due_path, table.due);
         self.require_order(&due_path, &table.name, release, due);
@@ -220,56 +187,12 @@ impl Resolver<'_, '_> {
             release,
             due,
             moodle: table.moodle,
-            sections,
         }
-    }
-
-    /// Returns the due date of each section (a group of students) of the assignment with the name
-    /// `assignment`. `sections` has the dates as `course.toml` writes them, in the table whose
-    /// dotted key is `table_path`.
-    ///
-    /// Reports a date that is not after the `release`. Also reports a section name that a roster
-    /// could not refer to, because the name is empty, has spaces around it, or differs from another
-    /// name only in case.
-    fn resolve_sections(
-        &mut self,
-        table_path: &str,
-        assignment: &str,
-        sections: BTreeMap<String, DateValue>,
-        release: Option<Timestamp>,
-    ) -> BTreeMap<String, Timestamp> {
-        let mut resolved = BTreeMap::<String, Timestamp>::new();
-        for (name, date) in sections {
-            let path = format!("{table_path}.{name}");
-            let is_repeated = resolved
-                .keys()
-                .any(|other| other.to_lowercase() == name.to_lowercase());
-            if name.is_empty() || name.trim() != name {
-                self.source.report(
-                    &path,
-                    "no roster can have this section",
-                    "write a name without spaces around it",
-                );
-            } else if is_repeated {
-                self.source.report(
-                    &path,
-                    "two sections differ only in case",
-                    "keep one of them",
-                );
-            }
-
-            let due = self.resolve_due(&path, Some(date));
-            self.require_order(&path, assignment, release, due);
-            if let Some(due) = due {
-                resolved.insert(name, due);
-            }
-        }
-        resolved
     }
 }
 
 /// Requires an assignment to have a name and distinct exercises, and to select `tests` only of its
-/// own exercises. An assignment with `sections` also needs a `due` date for all other students.
+/// own exercises.
 ///
 /// `table` is an `[[assignment]]` of `course.toml`. Problems are reported to `source` under `path`,
 /// the table's dotted key, such as `assignment.0`.
@@ -295,13 +218,5 @@ fn validate_assignment(table: &AssignmentTable, path: &str, source: &mut Source<
             let remedy = "name a file or a module, or remove the key to count all tests";
             source.report(&path, "the list selects no test", remedy);
         }
-    }
-
-    if !table.sections.is_empty() && table.due.is_none() {
-        source.report(
-            &format!("{path}.sections"),
-            "the assignment has `sections` but no `due`",
-            "add the `due` date of students in no listed section",
-        );
     }
 }
