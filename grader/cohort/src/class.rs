@@ -15,7 +15,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{ClassState, CohortError, Upload};
 use crate::disk::layout::{ADJUSTMENTS, APPLIED_RUBRICS, HISTORY, MARKS, STATE_FILE};
-use crate::disk::storage::{self, Format, Remedy, StorageError};
+use crate::disk::storage::{self, Format, Remedy, StateFormat, StorageError};
 use marker_files::MarkerFiles;
 use moulinette_engine::grade::Grading;
 use moulinette_host::signals;
@@ -47,7 +47,6 @@ mod version;
 pub(crate) mod work_comparison;
 
 pub(super) use error::{ClassError, ResultsError};
-pub(super) use version::is_of_version_1;
 
 const LOCK: &str = ".moulinette-class.lock";
 /// The folder of raw results, which are named by [`Class::results_key`].
@@ -386,7 +385,11 @@ pub(super) fn parse_state(
     bytes: &[u8],
     remedy: Remedy,
 ) -> Result<ClassState, StorageError> {
-    let state: ClassState = storage::parse_json(path, bytes, remedy.clone())?;
+    let mut state: ClassState = storage::parse_json(path, bytes, remedy.clone())?;
+    if state.format == StateFormat::V3 {
+        version::removed_keys::drop_unused(&mut state);
+        state.format = StateFormat::V4;
+    }
 
     // The rest of the crate indexes the uploads without checking.
     let upload_count = state.uploads.len();

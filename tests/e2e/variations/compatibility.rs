@@ -8,7 +8,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use moulinette_cohort::Class;
+use moulinette_cohort::{Class, Materials};
 use serde_json::Value;
 use tempfile::TempDir;
 
@@ -38,6 +38,8 @@ fn versions() -> Vec<(String, TempDir)> {
     versions.into_iter().map(unpack_version).collect()
 }
 
+/// Unpacks `archive`, and deletes the settings of `term` from its course, as an instructor must.
+/// The class still has those settings in its record.
 fn unpack(archive: &Path) -> TempDir {
     let folder = scratch();
     let status = Command::new("tar")
@@ -46,6 +48,12 @@ fn unpack(archive: &Path) -> TempDir {
         .current_dir(&folder)
         .status();
     assert!(status.expect("tar starts").success(), "{archive:?}");
+
+    let path = folder.path().join("course/rubrics/course.toml");
+    let settings = fs::read_to_string(&path).expect("the course has settings");
+    if let Some((kept, _)) = settings.split_once("category = ") {
+        fs::write(path, kept).expect("the file is writable");
+    }
     folder
 }
 
@@ -314,6 +322,96 @@ fn a_state_with_marks_in_the_sheet_is_not_restored() {
     let error = run_refused(&site, "history class --restore 1");
     assert!(error.contains("state 1 has points or comments"), "{error}");
     assert!(read_files(&site.path().join("class")) == recorded);
+}
+
+/// Unpacks the files of version 3.0. The state in `file` gets each second text of `additions` as a
+/// line of its recorded settings, after the first text.
+fn unpack_with_settings(file: &str, additions: &[(&str, &str)]) -> TempDir {
+    let site = unpack(&repository().join("tests/compatibility/3.0.0.tar.gz"));
+    for (place, line) in additions {
+        replace(&site, file, place, &format!(r"{place}\n{line}"));
+    }
+    site
+}
+
+#[test]
+fn a_class_or_a_state_that_depends_on_a_removed_key_is_refused_unchanged() {
+    let choice = r"[[choice]]\nstudent = 'example-late'\nrule = 'best'";
+    for (key, place, line) in [
+        (
+            "late.exercises",
+            "floor = 30",
+            "exercises.example = 2026-12-05T12:00:00Z",
+        ),
+        (
+            "assignment.sections",
+            "[[assignment]]",
+            "sections.b = 2026-12-05T12:00:00Z",
+        ),
+        ("criterion.cap", "points = 100", "cap = 90"),
+        (
+            "criterion.visibility",
+            "manual = true",
+            "visibility = 'undisclosed'",
+        ),
+        ("choice.rule", r#"of an adjustment\""#, choice),
+    ] {
+        let site = unpack_with_settings("class/class.json", &[(place, line)]);
+        assert_refused_unchanged(&site, &[key, "with moulinette 3.0"]);
+
+        let site = unpack_with_settings("class/history/0002.json", &[(place, line)]);
+        let recorded = read_files(&site.path().join("class"));
+        let error = run_refused(&site, "history class --restore 2");
+        assert!(error.contains(key), "{error}");
+        assert!(read_files(&site.path().join("class")) == recorded);
+    }
+}
+
+#[test]
+fn removed_keys_that_do_not_concern_a_class_leave_its_record_usable() {
+    let resit = r"[[assignment]]\nname = 'resit'\nexercises = ['example']\nsections.b = 2027-06-01";
+    let additions = [
+        ("pass_mark = 50", "term.free_late_days = 2"),
+        ("floor = 30", resit),
+        ("max_days = 7", "exercises.other = 2026-12-05T12:00:00Z"),
+        ("manual = true", "visibility = 'public'"),
+    ];
+    let site = unpack_with_settings("class/class.json", &additions);
+
+    // Markers have only the record, and not the course.
+    let class = Class::open(&site.path().join("class")).unwrap();
+    let materials = Materials::read(&class).unwrap().unwrap();
+    let rules = materials.catalog(&class).unwrap().rules;
+    assert_eq!(rules.late.due, "2026-12-01T23:59:00Z".parse().ok());
+
+    let grades = site.path().join("class/grades.csv");
+    let recorded = read_rows(&grades);
+    for command in ["rescore class --apply", "history class --restore 2"] {
+        fs::remove_file(&grades).unwrap();
+        run(&site, &format!("{command} --course course"));
+        assert_extends(&recorded, &read_rows(&grades), command);
+    }
+}
+
+#[test]
+fn a_criterion_that_version_3_hid_stays_hidden_from_students() {
+    let site = unpack(&repository().join("tests/compatibility/3.0.0.tar.gz"));
+    let public = r#""visibility": "public""#;
+    replace(&site, "scorecard.json", public, r#""visibility": "hidden""#);
+
+    let path = site.path().join("scorecard.json");
+    let path = path.to_str().unwrap();
+    for format in ["json", "html"] {
+        for (audience, is_shown) in [("instructor", true), ("student", false)] {
+            let arguments = ["report", path, "--audience", audience, "--format", format];
+            let report = moulinette(arguments).expect(0).stdout;
+            assert_eq!(
+                report.contains("Receiving a message"),
+                is_shown,
+                "{arguments:?}"
+            );
+        }
+    }
 }
 
 #[test]

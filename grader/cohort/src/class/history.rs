@@ -9,8 +9,7 @@ use std::path::Path;
 use serde::Deserialize;
 
 use super::rubrics::Rubrics;
-use super::version::hand_sheet;
-use super::{ClassError, is_of_version_1, parse_state};
+use super::{ClassError, parse_state, version};
 use crate::disk::layout::history_file;
 use crate::disk::storage::{self, Remedy, StorageError};
 use crate::{ClassState, CohortError, Revision};
@@ -54,10 +53,7 @@ impl Heading {
 /// Reads the state with this `number` from the history of the class in `dir`.
 pub fn read(dir: &Path, number: u32) -> Result<ClassState, CohortError> {
     let (bytes, _) = read_bytes(dir, number)?;
-    if is_of_version_1(&bytes) {
-        return Err(ClassError::StateOfVersion1 { number }.into());
-    }
-    hand_sheet::refuse_state(number, &bytes)?;
+    version::refuse_state(number, &bytes)?;
 
     let path = history_file(dir, number);
     Ok(parse_state(&path, &bytes, Remedy::ChooseAnotherState)?)

@@ -85,6 +85,13 @@ impl Rubrics {
             .map(|(name, file)| (name.as_str(), file.text.as_str()))
     }
 
+    /// Like [`Self::files`], but the texts can be changed.
+    pub(super) fn files_mut(&mut self) -> impl Iterator<Item = (&str, &mut String)> {
+        self.0
+            .iter_mut()
+            .map(|(name, file)| (name.as_str(), &mut file.text))
+    }
+
     /// Returns the text of the file `name`, or an empty text if there is no such file.
     pub(crate) fn text(&self, name: &str) -> &str {
         self.0.get(name).map_or("", |file| &file.text)

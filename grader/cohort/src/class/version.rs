@@ -10,7 +10,8 @@ use crate::CohortError;
 use crate::disk::layout::STATE_FILE;
 use crate::disk::storage;
 
-pub(super) mod hand_sheet;
+mod hand_sheet;
+pub(super) mod removed_keys;
 
 /// The keys of a stored state that tell which version of moulinette wrote the state.
 #[derive(Deserialize)]
@@ -21,12 +22,36 @@ struct VersionKeys {
     key_of_moulinette_2: Option<bool>,
 }
 
-/// Returns whether moulinette 1 wrote `state`, the contents of a `class.json`.
-pub(crate) fn is_of_version_1(state: &[u8]) -> bool {
-    let Ok(keys) = serde_json::from_slice::<VersionKeys>(state) else {
-        return false;
-    };
-    keys.format == "moulinette.class/2" && keys.key_of_moulinette_2.is_none()
+/// The reason why a stored state cannot be used.
+enum Obstacle {
+    Version1,
+    RemovedKey(removed_keys::RemovedKey),
+}
+
+/// Returns the obstacle in `state`, the contents of a `class.json`. A damaged state has none.
+fn find_obstacle(state: &[u8]) -> Option<Obstacle> {
+    let keys: VersionKeys = serde_json::from_slice(state).ok()?;
+    match keys.format.as_str() {
+        "moulinette.class/2" if keys.key_of_moulinette_2.is_none() => Some(Obstacle::Version1),
+        "moulinette.class/2" | "moulinette.class/3" => {
+            let state = serde_json::from_slice(state).ok()?;
+            removed_keys::find(&state).map(Obstacle::RemovedKey)
+        }
+        _ => None,
+    }
+}
+
+/// Fails if `state`, the state with this `number` in a history, is of moulinette 1 or depends on a
+/// removed feature.
+pub(super) fn refuse_state(number: u32, state: &[u8]) -> Result<(), ClassError> {
+    match find_obstacle(state) {
+        Some(Obstacle::Version1) => Err(ClassError::StateOfVersion1 { number }),
+        Some(Obstacle::RemovedKey(key)) => Err(ClassError::StateWithRemovedKey {
+            number,
+            key: key.to_string(),
+        }),
+        None => hand_sheet::refuse_state(number, state),
+    }
 }
 
 impl Class {
@@ -35,11 +60,17 @@ impl Class {
     pub fn refuse_unsupported(dir: &Path) -> Result<(), CohortError> {
         let state = storage::read(&dir.join(STATE_FILE));
         let state = state.ok().flatten().unwrap_or_default();
-        if is_of_version_1(&state) {
-            let dir = dir.to_owned();
-            return Err(ClassError::ClassOfVersion1 { dir }.into());
+
+        let dir = dir.to_owned();
+        match find_obstacle(&state) {
+            Some(Obstacle::Version1) => Err(ClassError::ClassOfVersion1 { dir }.into()),
+            Some(Obstacle::RemovedKey(key)) => Err(ClassError::ClassWithRemovedKey {
+                dir,
+                key: key.to_string(),
+            }
+            .into()),
+            None => hand_sheet::refuse_class(&dir, &state),
         }
-        hand_sheet::refuse_class(dir, &state)
     }
 
     /// Fails if `dir` holds a class to which moulinette 2 or 3 gave its own version of a rubric.

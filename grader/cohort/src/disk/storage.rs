@@ -38,9 +38,12 @@ pub enum Format {
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) enum StateFormat {
     /// Version 3. The states of moulinette 2.0 are read as this version.
-    #[default]
     #[serde(rename = "moulinette.class/3", alias = "moulinette.class/2")]
     V3,
+    /// Version 4, whose recorded settings have none of the keys that moulinette 4.0 has removed.
+    #[default]
+    #[serde(rename = "moulinette.class/4")]
+    V4,
 }
 
 /// Replaces the file at `path` atomically, and creates missing parent folders. Waits until the file

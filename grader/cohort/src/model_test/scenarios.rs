@@ -314,7 +314,7 @@ fn a_lost_state_is_an_error_until_it_is_restored() {
     for (text, message) in [
         (Some(String::new()), "is damaged"),
         (
-            Some(state.replace("class/3", "class/4")),
+            Some(state.replace("class/4", "class/5")),
             "cannot read (moulinette.class/4)",
         ),
         (None, "is missing"),

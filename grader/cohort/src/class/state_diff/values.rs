@@ -77,7 +77,7 @@ pub(super) fn of_rubric(text: &str, class: &ClassState) -> Values {
 
 /// Returns whether the table `assignment` of `course.toml` applies to `class`. A class without an
 /// assignment takes its dates from every assignment that has one of the class's exercises.
-fn concerns_class(assignment: &Value, class: &ClassState) -> bool {
+pub(crate) fn concerns_class(assignment: &Value, class: &ClassState) -> bool {
     if let Some(own) = &class.assignment {
         return assignment.get("name").and_then(Value::as_str) == Some(own.as_str());
     }
@@ -97,7 +97,7 @@ fn is_for_other_exercise(key: &str, class: &ClassState) -> bool {
     exercise.is_some_and(|id| !is_graded(id, class))
 }
 
-fn is_graded(exercise: &str, class: &ClassState) -> bool {
+pub(crate) fn is_graded(exercise: &str, class: &ClassState) -> bool {
     class
         .settings
         .exercises
