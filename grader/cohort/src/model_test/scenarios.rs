@@ -315,7 +315,7 @@ fn a_lost_state_is_an_error_until_it_is_restored() {
         (Some(String::new()), "is damaged"),
         (
             Some(state.replace("class/4", "class/5")),
-            "cannot read (moulinette.class/4)",
+            "cannot read (moulinette.class/5)",
         ),
         (None, "is missing"),
     ] {
