@@ -14,7 +14,7 @@ use moulinette_model::verdict::Verdict;
 
 const MAX_DETAIL_CHARS: usize = 2000;
 
-/// The starts of the messages of `todo!()` and `unimplemented!()`.
+/// The messages of `todo!()` and `unimplemented!()`.
 const PLACEHOLDERS: [&str; 2] = ["not yet implemented", "not implemented"];
 
 /// The prefix that proptest puts before the panic message of a failed input.
@@ -176,8 +176,11 @@ impl Execution {
             place => format!("{} ({})", truncate(&reply.message), truncate(place)),
         };
 
-        // proptest quotes the message of a panic after a prefix of its own.
-        let message = reply.message.trim_start_matches(PROPTEST_FAILURE);
+        // proptest quotes the message of a panic between a prefix and a full stop of its own.
+        let message = match reply.message.strip_prefix(PROPTEST_FAILURE) {
+            Some(quoted) => quoted.split('.').next().unwrap_or_default(),
+            None => &reply.message,
+        };
 
         match reply.result {
             // A placeholder is a panic from `todo!()` or `unimplemented!()`. It fails the test,
@@ -317,9 +320,11 @@ fn without_registry(place: &str) -> &str {
     below.split_once('/').map_or(place, |(_, rest)| rest)
 }
 
-/// Returns whether a panic with this `message` comes from `todo!()` or `unimplemented!()`.
+/// Returns whether a panic with this `message` comes from `todo!()` or `unimplemented!()`. These
+/// macros put a colon between their own words and the caller's text.
 pub(super) fn is_placeholder(message: &str) -> bool {
-    PLACEHOLDERS.iter().any(|start| message.starts_with(start))
+    let (words, _) = message.split_once(": ").unwrap_or((message, ""));
+    PLACEHOLDERS.contains(&words)
 }
 
 fn truncate(text: &str) -> String {
@@ -376,6 +381,14 @@ mod tests {
         assert_eq!(
             verdict_of("not yet implemented", "test a - should panic ... ok"),
             Verdict::Failed
+        );
+        assert_eq!(
+            verdict_of("not implemented: later", "test a - should panic ... ok"),
+            Verdict::Failed
+        );
+        assert_eq!(
+            verdict_of("not implemented for 0", "test a - should panic ... ok"),
+            Verdict::Passed
         );
         assert_eq!(
             verdict_of("the list is empty", "test a - should panic ... ok"),
