@@ -18,7 +18,6 @@ use moulinette_model::rules::CourseRules;
 use moulinette_model::run_results::CheckRecord;
 
 mod batch;
-mod budgets;
 mod cached;
 mod cap;
 pub mod case;
@@ -181,7 +180,6 @@ pub async fn exercise(
         let (mistakes, weaknesses) = study::examine(grader, package).await?;
         problems.extend(mistakes);
         warnings.extend(weaknesses);
-        warnings.extend(budgets::warn_of_unclear_blame(&package.checks));
 
         // Compare the steps of a hand-written protocol with those that the checks take.
         let (unused_steps, ungenerated_steps) = steps::examine(grader, package).await?;

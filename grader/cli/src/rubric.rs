@@ -173,7 +173,7 @@ fn describe(package: &Package) -> String {
             let is_critical = critical.checks.contains(id);
             let tag = if is_critical { " (critical)" } else { "" };
             text += &format!("{:14.2}  {id}{tag}\n", share.number());
-            text.extend(describe_limit(package, id));
+            text.extend(describe_budget(package, id));
         }
 
         for deduction in &criterion.deductions {
@@ -189,7 +189,7 @@ fn describe(package: &Package) -> String {
     }
     for (id, reason) in rubric.voided() {
         text += &format!("  Does not count: {id}: {}\n", reason.default_wording());
-        text.extend(describe_limit(package, id));
+        text.extend(describe_budget(package, id));
     }
 
     let penalties = rubric.penalties();
@@ -209,14 +209,24 @@ fn describe(package: &Package) -> String {
     text
 }
 
-/// Returns an indented line with the limit of the check `id`, if that check is a budget.
-fn describe_limit(package: &Package, id: &CheckId) -> Option<String> {
+/// Returns indented lines with the limit and the needs of the check `id`, if that check is a budget.
+fn describe_budget(package: &Package, id: &CheckId) -> Option<String> {
     let mut budgets = package.exercise.budgets.iter();
     let budget = budgets.find(|budget| budget.check_id() == *id)?;
     let limit = package.rubric.limit(id)?;
 
     let words = locale::with(Language::English, || budget.describe(limit));
-    Some(format!("{:18}{words}\n", ""))
+    let mut text = format!("{:18}{words}\n", "");
+
+    let needed = package.rubric.needed_by(id);
+    if let Some(first) = needed.first() {
+        let others = match needed.len() - 1 {
+            0 => String::new(),
+            count => format!(" and {count} more"),
+        };
+        text += &format!("{:18}needs {first}{others}\n", "");
+    }
+    Some(text)
 }
 
 /// Returns the labels that `rubric show` prints after the title of a criterion: its ID, and each

@@ -11,7 +11,6 @@ use moulinette_model::ids::ExerciseId;
 use moulinette_model::rules::CourseRules;
 
 mod assignments;
-mod calls;
 mod inputs;
 mod key;
 mod package;

@@ -54,7 +54,6 @@ mod placement;
 mod protocol;
 mod settings;
 mod shape;
-mod step_code;
 mod syntax;
 mod workload;
 
@@ -62,7 +61,6 @@ pub use compiler_error::{CompilerError, Highlight};
 pub use placement::MODULE;
 use placement::Placement;
 pub(crate) use placement::{DRIVER_MODULE_FILE, ROOT_FILES};
-pub(crate) use step_code::{CheckCode, OperationCode, Shows, step_code};
 
 /// The version of the generated code. Raise it in a release that generates other code from the
 /// same `checks.rs`, so that the classes of earlier releases can still be scored again.
@@ -103,11 +101,6 @@ fn expand(course: &Course, id: &ExerciseId, text: &str) -> Result<Expansion, Dia
 pub(crate) fn read(course: &Course, id: &ExerciseId) -> Result<Option<Expansion>, Diagnostic> {
     let text = course.text(&path(id));
     text.map(|text| expand(course, id, &text)).transpose()
-}
-
-/// Returns whether the exercise's `checks.rs` declares a budget.
-pub(crate) fn has_budgets(course: &Course, id: &ExerciseId) -> bool {
-    matches!(read(course, id), Ok(Some(expansion)) if !expansion.budgets.is_empty())
 }
 
 /// Returns the names of the hidden checks that the exercise's `checks.rs` declares. Returns none if

@@ -6,8 +6,8 @@
 //!
 //! Before the first mark, the toolchain must give known verdicts (`run/self_test.rs`), and the
 //! reference must pass its tests (`grade/reference.rs`). Tests run in batches that depend on the
-//! exercise, never on the host. A budget is always measured, and then blocked if the measured code
-//! fails a check (`run/working_code.rs`). `run/reasons.rs` builds the reason of each failure.
+//! exercise, never on the host. A budget is always measured, and scoring decides whether the
+//! measurement counts. `run/reasons.rs` builds the reason of each failure.
 //!
 //! Results are cached under a digest of this crate and its dependencies, except `score` (see
 //! `grader/build.rs`). Code that only uses results therefore belongs in a later crate.

@@ -34,7 +34,6 @@ pub mod self_test;
 pub mod streaming;
 pub mod study;
 pub mod trace;
-pub mod working_code;
 
 use batches::FAIL_FAST_BATCH;
 use checks::record;
@@ -75,7 +74,7 @@ pub(crate) async fn run_checks(
         functional.clear();
     }
 
-    let (mut checks, mut budgets) = if let Scope::FailFast(_) = scope {
+    let (mut checks, budgets) = if let Scope::FailFast(_) = scope {
         let checks = run_until_failure(context, programs, &functional, options).await?;
         let budgets = run_budgets(context, programs, budgets, options).await?;
         (checks, budgets)
@@ -96,7 +95,6 @@ pub(crate) async fn run_checks(
     // although `cargo test` would not compile. In that case, fail one of them.
     public::charge_uncompiled(&context.package, programs, &mut checks);
 
-    working_code::require(context, programs, options, &checks, &mut budgets).await?;
     checks.extend(budgets);
 
     Ok(RunResults::Graded {

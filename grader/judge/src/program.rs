@@ -132,7 +132,6 @@ fn answer_request<L: Protocol>(
         Request::Check {
             launcher,
             checks: names,
-            operations,
             seed,
             shrinks,
             timeouts,
@@ -143,11 +142,7 @@ fn answer_request<L: Protocol>(
             let mut submission = Remote::new(launcher, timeouts, timed_reference);
 
             for name in &names {
-                let task = Task::Search {
-                    seed,
-                    shrinks,
-                    operations: operations.clone(),
-                };
+                let task = Task::Search { seed, shrinks };
                 judge.run_check(name, task, &mut submission, &mut InProcess::new(reference))?;
             }
             judge.emit_results(&mut submission)?;
@@ -208,12 +203,7 @@ fn measure_budgets(
 /// The source of a check's scripts.
 enum Task {
     /// Generate scripts from a seed.
-    Search {
-        seed: u64,
-        shrinks: bool,
-        /// The only operations that scripts may call. `None` allows all.
-        operations: Option<Vec<String>>,
-    },
+    Search { seed: u64, shrinks: bool },
     /// Run one stored script.
     Replay {
         script: StoredScript,
@@ -426,14 +416,9 @@ impl Task {
         reference: &'a mut dyn Subject<L>,
     ) -> PropertyRunner<'a, L> {
         match self {
-            Self::Search {
-                seed,
-                shrinks,
-                operations,
-            } => {
+            Self::Search { seed, shrinks } => {
                 let mut runner = PropertyRunner::new(submission, reference, seed, name);
                 runner.shrinks(shrinks);
-                runner.restrict_operations(operations);
                 runner
             }
             Self::Replay { script, detailed } => {

@@ -91,8 +91,6 @@ pub struct PropertyRunner<'a, L: Protocol> {
     replaying: Option<replaying::Replaying>,
     /// The steps that the check has taken, if it is being surveyed.
     survey: Option<survey::Survey>,
-    /// The only operations that [`Self::calls`] may call. `None` allows all.
-    operations: Option<Vec<String>>,
     /// The findings, if the check is to study the reference instead of the subject.
     study: Option<StudyFindings>,
     /// The data for confirming later that a Rust test, derived from a counterexample, really fails:
@@ -125,7 +123,6 @@ impl<'a, L: Protocol> PropertyRunner<'a, L> {
             epilogue: None,
             replaying: None,
             survey: None,
-            operations: None,
             study: None,
             confirmations: HashMap::new(),
         }
@@ -134,11 +131,6 @@ impl<'a, L: Protocol> PropertyRunner<'a, L> {
     /// Sets whether failing scripts are shrunk.
     pub(crate) fn shrinks(&mut self, shrinks: bool) {
         self.shrinks = shrinks;
-    }
-
-    /// Lets the scripts of a `checks.rs` call only these `operations`. `None` allows all.
-    pub(crate) fn restrict_operations(&mut self, operations: Option<Vec<String>>) {
-        self.operations = operations;
     }
 
     /// Runs a hidden check and returns its verdict. A panic of the check gives [`Verdict::Error`].

@@ -22,9 +22,6 @@ pub enum Request {
         launcher: Launcher,
         /// The checks, by name, in the order to run them.
         checks: Vec<String>,
-        /// The only operations that the checks of a `checks.rs` may call. `None` allows all.
-        #[serde(default)]
-        operations: Option<Vec<String>>,
         /// The seed of generated scripts.
         seed: u64,
         /// Whether to shrink failing scripts. This affects speed but not verdicts.

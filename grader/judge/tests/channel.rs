@@ -42,7 +42,6 @@ fn check(fault: &str) -> Status {
     run_judge(&Request::Check {
         launcher: stand_in(fault),
         checks: vec!["sums".to_owned()],
-        operations: None,
         seed: 1,
         shrinks: false,
         timeouts: TIMEOUTS,

@@ -410,7 +410,6 @@ fn the_disk_limit_applies_to_each_script_and_the_files_are_removed() {
     let events = ask(&Request::Check {
         launcher: Launcher::new(argv, Some(disk)),
         checks: ["fills", "litters", "sums"].map(str::to_owned).into(),
-        operations: None,
         seed: 1,
         shrinks: true,
         timeouts: Timeouts::default(),
@@ -527,7 +526,6 @@ fn runs_and_size(shrinks: bool) -> (u32, usize) {
     let events = ask(&Request::Check {
         launcher: Launcher::new(launcher(""), None),
         checks: vec!["careless_sums".to_owned()],
-        operations: None,
         seed: 1,
         shrinks,
         timeouts: TIMEOUTS,

@@ -1,7 +1,5 @@
 //! Static information about a check.
 
-use std::collections::BTreeSet;
-
 use serde::{Deserialize, Serialize};
 
 use super::ids::{CheckId, CheckKind};
@@ -28,29 +26,6 @@ pub struct CheckInfo {
     /// The cargo command that runs the check in the student's crate, if there is one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub command: Option<String>,
-    /// The functions of the solution that the check calls, such as `Stack::push`. Empty if the
-    /// calls are unknown, or if the exercise has no budgets.
-    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
-    pub calls: BTreeSet<String>,
-    /// Whether the check is a test without any assertion, so that its pass shows nothing about the
-    /// functions that it calls. Only set if the exercise has budgets.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub asserts_nothing: bool,
-    /// The ways to run this hidden check with fewer operations.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub reduced_checks: Vec<ReducedCheck>,
-}
-
-/// A hidden check with only those of its operations that a budget needs. If the whole check fails,
-/// the reduced check tells whether the fault is in the code that the budget measures.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct ReducedCheck {
-    /// The budget.
-    pub budget: CheckId,
-    /// The names of the operations in `checks.rs`.
-    pub operations: Vec<String>,
-    /// The functions of the solution that the constructor and the operations call.
-    pub calls: BTreeSet<String>,
 }
 
 impl CheckInfo {
@@ -64,9 +39,6 @@ impl CheckInfo {
             summary,
             is_secret: false,
             command: None,
-            calls: BTreeSet::new(),
-            asserts_nothing: false,
-            reduced_checks: Vec::new(),
         }
     }
 

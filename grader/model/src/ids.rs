@@ -144,6 +144,11 @@ impl CheckKind {
         matches!(self, Self::Spec | Self::Case)
     }
 
+    /// Returns whether the check shows that code works: a cargo test, a case or a hidden check.
+    pub fn is_functional(self) -> bool {
+        matches!(self, Self::Spec | Self::Case | Self::Hidden)
+    }
+
     /// Returns the part of a check ID before the slash, such as `spec`.
     pub fn as_str(self) -> &'static str {
         match self {

@@ -12,6 +12,9 @@ use super::language::Text;
 use super::points::{Points, Weight};
 use super::verdict_rules::VerdictRules;
 
+/// The checks that each budget needs, for the budgets whose needs a rubric names.
+pub type BudgetNeeds = BTreeMap<CheckId, BTreeSet<CheckId>>;
+
 /// A validated rubric: its criteria are scaled to 100 points and share no check.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Rubric {
@@ -20,6 +23,7 @@ pub struct Rubric {
     criteria: Vec<Criterion>,
     penalties: Penalties,
     critical: Critical,
+    budget_needs: BudgetNeeds,
     verdict_rules: VerdictRules,
 }
 
@@ -238,6 +242,7 @@ impl Rubric {
             criteria,
             penalties,
             critical: Critical::default(),
+            budget_needs: BudgetNeeds::new(),
             verdict_rules: VerdictRules::default(),
         })
     }
@@ -245,6 +250,42 @@ impl Rubric {
     /// Sets the critical checks and their cap.
     pub fn with_critical(self, critical: Critical) -> Self {
         Self { critical, ..self }
+    }
+
+    /// Sets the checks that budgets need in place of the default of [`Self::needed_by`].
+    pub fn with_budget_needs(self, budget_needs: BudgetNeeds) -> Self {
+        Self {
+            budget_needs,
+            ..self
+        }
+    }
+
+    /// Returns the needs that the rubric names.
+    pub fn budget_needs(&self) -> &BudgetNeeds {
+        &self.budget_needs
+    }
+
+    /// Returns the checks that must pass for `budget` to count.
+    ///
+    /// Unless the rubric names these checks, they are the critical functional checks, or else all
+    /// functional checks outside bonuses. A check that does not count is never needed.
+    pub fn needed_by(&self, budget: &CheckId) -> BTreeSet<&CheckId> {
+        if let Some(named) = self.budget_needs.get(budget) {
+            return named.iter().collect();
+        }
+
+        let mut critical = BTreeSet::from_iter(&self.critical.checks);
+        critical.retain(|id| id.kind().is_functional());
+        if !critical.is_empty() {
+            return critical;
+        }
+
+        let mut regular = BTreeSet::new();
+        for criterion in self.criteria.iter().filter(|criterion| !criterion.bonus) {
+            regular.extend(criterion.checks.iter().map(|(id, _)| id));
+        }
+        regular.retain(|id| id.kind().is_functional());
+        regular
     }
 
     /// Sets the limits of the budgets, and the checks of weight 0, which must be voided already.
@@ -315,6 +356,12 @@ impl Rubric {
         let mut voided = self.voided.clone();
         voided.retain(|id, _| !dropped.contains(id));
 
+        let mut budget_needs = self.budget_needs.clone();
+        budget_needs.retain(|budget, _| !dropped.contains(budget));
+        for needed in budget_needs.values_mut() {
+            needed.retain(|id| !dropped.contains(id));
+        }
+
         let mut verdict_rules = self.verdict_rules.clone();
         verdict_rules.retain(|id| !dropped.contains(id));
 
@@ -324,6 +371,7 @@ impl Rubric {
             criteria,
             penalties: self.penalties,
             critical,
+            budget_needs,
             verdict_rules,
         })
     }

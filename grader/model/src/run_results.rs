@@ -6,7 +6,6 @@ use serde::{Deserialize, Serialize};
 use super::diagram::Diagram;
 use super::ids::CheckId;
 use super::lint::LintFinding;
-use super::locale::msg;
 use super::message::Message;
 use super::reason::Reason;
 use super::repetition::Repetition;
@@ -121,7 +120,7 @@ pub struct CheckRecord {
     /// block.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub measurement: Option<Measurement>,
-    /// The result of a budget that earns nothing, because the measured code fails other checks.
+    /// The measured result of a budget that a version before 4.0 stored as `not_run`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub blocked: Option<Box<Blocked>>,
     /// The earlier runs, if the check was repeated. A scorecard keeps them in its timing block.
@@ -163,55 +162,22 @@ impl CheckRecord {
         }
     }
 
-    /// Returns the figures of a budget that was within its limit, even if the budget is blocked.
-    pub(crate) fn passed_measurement(&mut self) -> Option<&mut Measurement> {
-        let (verdict, measurement) = match &mut self.blocked {
-            Some(blocked) => (blocked.verdict, &mut blocked.measurement),
-            None => (self.verdict, &mut self.measurement),
-        };
-        measurement.as_mut().filter(|_| verdict == Verdict::Passed)
-    }
-
-    /// Takes the points of a budget away, because the checks `by` fail on the measured code. Does
-    /// nothing if there are no such checks.
-    pub fn block(&mut self, by: Vec<CheckId>) {
-        let Some(first) = by.first() else {
-            return;
-        };
-
-        let explanation = format!("only working code earns a budget: fix `{first}` first");
-        let actual = msg!("actual-measured-code-fails", check = first.to_string());
-        self.reason = Some(Box::new(Reason::new(msg!("expected-working-code"), actual)));
-        self.blocked = Some(Box::new(Blocked {
-            by,
-            verdict: std::mem::replace(&mut self.verdict, Verdict::NotRun),
-            detail: std::mem::replace(&mut self.detail, explanation),
-            measurement: self.measurement.take(),
-        }));
-    }
-
-    /// Lets only the checks that `count` block this budget. Restores the measured result if no such
-    /// check remains.
-    pub fn retain_blockers(&mut self, count: impl Fn(&CheckId) -> bool) {
-        let Some(mut blocked) = self.blocked.take() else {
+    /// Restores the measured result of a budget that a version before 4.0 stored as `not_run`.
+    pub fn unblock(&mut self) {
+        let Some(blocked) = self.blocked.take() else {
             return;
         };
         self.verdict = blocked.verdict;
         self.detail = blocked.detail;
         self.reason = None;
         self.measurement = blocked.measurement;
-
-        blocked.by.retain(count);
-        self.block(blocked.by);
     }
 }
 
-/// The measured result of a budget whose code fails other checks. Scoring restores this result if
-/// none of those checks counts, as when the rubric voids them.
+/// The measured result of a budget, which versions before 4.0 stored apart if other checks failed.
+/// Classes keep such results.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub struct Blocked {
-    /// The failed checks.
-    by: Vec<CheckId>,
     /// The verdict of the measurement.
     verdict: Verdict,
     /// The explanation of that verdict.

@@ -14,8 +14,8 @@ use super::verdict::Verdict;
 pub struct VerdictRules {
     /// The limit of each budget.
     pub limits: BTreeMap<CheckId, Limit>,
-    /// The checks of weight 0. A budget or a lint is earned only if other checks show that the code
-    /// works, and these checks have no part in that decision.
+    /// The checks of weight 0. A lint is earned only if other checks show progress over the
+    /// starter, and these checks have no part in that decision.
     pub weightless: BTreeSet<CheckId>,
 }
 
@@ -37,6 +37,8 @@ impl VerdictRules {
         }
 
         for record in checks {
+            record.unblock();
+
             let old_limit = earlier.limits.get(&record.id);
             let new_limit = self.limits.get(&record.id);
 
@@ -48,10 +50,10 @@ impl VerdictRules {
 
             // Measuring stops as soon as the verdict is clear, so the figures only show that work
             // within one limit is also within a higher limit.
-            if new_limit? < old_limit? {
+            if new_limit? < old_limit? || !record.verdict.is_pass() {
                 return None;
             }
-            record.passed_measurement()?.limit = new_limit?.number();
+            record.measurement.as_mut()?.limit = new_limit?.number();
         }
         Some(results)
     }
@@ -59,15 +61,18 @@ impl VerdictRules {
     /// Returns whether a verdict in `records` may depend on a check that has weight 0 either in
     /// these rules or in the `earlier` rules, but not in both.
     fn may_differ_by_weights(&self, records: &[CheckRecord], earlier: &Self) -> bool {
-        let is_dependent = |id: &CheckId| matches!(id.kind(), CheckKind::Budget | CheckKind::Lint);
         let changed = &self.weightless ^ &earlier.weightless;
-        if changed.iter().all(is_dependent) {
+        if !changed.iter().any(|id| id.kind().is_functional()) {
             return false;
         }
 
         let mut failures = Vec::from_iter(records);
-        failures.retain(|record| !is_dependent(&record.id) && record.verdict != Verdict::Passed);
-        if records.iter().any(|record| is_dependent(&record.id)) {
+        failures
+            .retain(|record| record.id.kind().is_functional() && record.verdict != Verdict::Passed);
+        if records
+            .iter()
+            .any(|record| record.id.kind() == CheckKind::Lint)
+        {
             return !failures.is_empty();
         }
 

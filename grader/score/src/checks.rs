@@ -3,11 +3,12 @@
 use std::collections::BTreeMap;
 
 use crate::scorecard::{CheckScore, VoidedCheck};
-use crate::trust;
+use crate::{budgets, trust};
 use moulinette_model::check::CheckInfo;
 use moulinette_model::ids::CheckId;
 use moulinette_model::language::Text;
 use moulinette_model::result::ExerciseResult;
+use moulinette_model::rubric::Rubric;
 use moulinette_model::run_results::{CheckRecord, RunResults};
 use moulinette_model::verdict::Verdict;
 
@@ -37,7 +38,7 @@ pub(crate) fn list(result: &ExerciseResult<'_>) -> Vec<CheckScore> {
         ),
         RunResults::Graded {
             checks: records, ..
-        } => all_from_records(declared_checks, records, result.rubric.voided()),
+        } => all_from_records(declared_checks, records, result.rubric),
     };
 
     // The trust level says whether the verdict is decided inside the submission's process, where it
@@ -76,11 +77,11 @@ fn all_with_verdict(infos: &[CheckInfo], verdict: Verdict, detail: &str) -> Vec<
 
 /// Gives each check the verdict and the details of its run. `infos` describes the checks as the
 /// course declares them, and `records` has the results of the checks that ran. A check without a
-/// result gets the verdict `not_run`. A `voided` check blocks no budget.
+/// result gets the verdict `not_run`.
 fn all_from_records(
     infos: &[CheckInfo],
     records: &[CheckRecord],
-    voided: &BTreeMap<CheckId, Text>,
+    rubric: &Rubric,
 ) -> Vec<CheckScore> {
     // If a check has several results, the worst counts.
     let records_by_check = index_worst(records);
@@ -96,8 +97,7 @@ fn all_from_records(
             continue;
         };
 
-        let mut record = CheckRecord::clone(record);
-        record.retain_blockers(|id| !voided.contains_key(id));
+        let record = budgets::apply_needs(record, &records_by_check, rubric);
 
         let mut check = with_verdict(info, record.verdict, &record.detail);
         check.reason = record.reason;

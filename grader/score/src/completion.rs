@@ -5,6 +5,7 @@
 
 use std::collections::BTreeSet;
 
+use crate::checks;
 use crate::scorecard::MissingCompletion;
 use moulinette_model::exercise::Completion;
 use moulinette_model::ids::CheckId;
@@ -61,19 +62,24 @@ fn contradicts(error: &CompileError, completion: &Completion) -> bool {
 }
 
 /// Returns the checks that could pass once a missing completion is added: the checks that did not
-/// compile, and the budgets that wait for other checks.
+/// compile, and the budgets that need those checks.
 pub(crate) fn list_waiting_checks(result: &ExerciseResult<'_>) -> BTreeSet<CheckId> {
-    let RunResults::Graded { checks, .. } = &result.results else {
+    let mut completed = result.clone();
+    let RunResults::Graded {
+        checks: records, ..
+    } = &mut completed.results
+    else {
         return result.checks.iter().map(|check| check.id.clone()).collect();
     };
-
-    let mut waiting = BTreeSet::new();
-    for check in checks {
-        if check.verdict == Verdict::NotCompiled || check.blocked.is_some() {
-            waiting.insert(check.id.clone());
+    for record in records {
+        if record.verdict == Verdict::NotCompiled {
+            record.verdict = Verdict::Inconclusive;
         }
     }
-    waiting
+
+    let mut waiting = checks::list(&completed);
+    waiting.retain(|check| check.verdict == Verdict::Inconclusive);
+    waiting.into_iter().map(|check| check.id).collect()
 }
 
 #[cfg(test)]

@@ -18,6 +18,7 @@
 //! # The rules
 //!
 //! - An exercise earns the points of its passed checks, minus penalties and the late deduction.
+//! - A budget counts only if the checks that the budget needs have passed.
 //! - The mark is the weighted mean of the selected exercises, including missing ones.
 //! - An inconclusive check makes the mark provisional. It counts as failed in the mark and as
 //!   passed in the upper bound. The letter and the pass are given only if both bounds agree on
@@ -30,6 +31,7 @@
 //!   pass follow from the rounded mark.
 
 mod adjust;
+mod budgets;
 mod card;
 mod checks;
 mod completion;

@@ -8,7 +8,7 @@ use crate::scorecard::{Scorecard, Timing};
 use moulinette_model::exact::Exact;
 use moulinette_model::ids::CheckKind;
 use moulinette_model::points::{Points, Weight};
-use moulinette_model::rubric::{Criterion, Critical, Rule};
+use moulinette_model::rubric::{BudgetNeeds, Criterion, Critical, Rule};
 use moulinette_model::rules::{CourseRules, LatePolicy};
 use moulinette_model::run_results::{CheckRecord, Measurement, RunResults};
 use moulinette_model::verdict::{Finding, FindingKind, Verdict};
@@ -47,7 +47,12 @@ fn shapes() -> impl Strategy<Value = Shape> {
 /// Builds criterion number `index`, which can earn `possible` hundredths.
 fn build_criterion(index: usize, shape: Shape, possible: u64) -> Criterion {
     let ids: Vec<String> = (0..shape.weights.len())
-        .map(|check| format!("{}/c{index}_{check}", ["hidden", "spec"][check % 2]))
+        .map(|check| {
+            format!(
+                "{}/c{index}_{check}",
+                ["hidden", "spec", "budget"][check % 3]
+            )
+        })
         .collect();
     let names: Vec<&str> = ids.iter().map(String::as_str).collect();
 
@@ -90,8 +95,34 @@ fn build_criteria(shapes: Vec<Shape>, bonus: u64) -> Vec<Criterion> {
     criteria
 }
 
-/// An exercise with one to five criteria of all kinds, a bonus and up to three critical checks.
+/// Like [`subjects_with_default_needs`], but the rubric names the needs of some budgets.
 fn subjects() -> impl Strategy<Value = Subject> {
+    let pairs = proptest::collection::vec(any::<[prop::sample::Index; 2]>(), 0..12);
+    (subjects_with_default_needs(), pairs).prop_map(|(mut subject, pairs)| {
+        let mut needs = BudgetNeeds::new();
+        for pair in pairs {
+            let [budget, needed] = pair.map(|index| index.get(&subject.checks).id.clone());
+            if budget.kind() == CheckKind::Budget && needed.kind().is_functional() {
+                needs.entry(budget).or_default().insert(needed);
+            }
+        }
+        subject.rubric = subject.rubric.with_budget_needs(needs);
+        subject
+    })
+}
+
+/// Makes the budgets of `subject` count whatever the other verdicts are.
+fn without_needs(mut subject: Subject) -> Subject {
+    let needs = subject
+        .checks
+        .iter()
+        .map(|check| (check.id.clone(), [].into()));
+    subject.rubric = subject.rubric.with_budget_needs(needs.collect());
+    subject
+}
+
+/// An exercise with one to five criteria of all kinds, a bonus and up to three critical checks.
+fn subjects_with_default_needs() -> impl Strategy<Value = Subject> {
     let shapes = proptest::collection::vec(shapes(), 1..5);
     let critical = proptest::collection::vec(any::<prop::sample::Index>(), 0..4);
     (shapes, 1u64..900, (critical, 0u64..=10_000)).prop_map(|(shapes, bonus, (critical, cap))| {
@@ -196,7 +227,7 @@ fn is_near(one: Points, other: Points, terms: usize) -> bool {
 
 proptest! {
     #[test]
-    fn only_critical_checks_cap_and_no_kind_of_failure_avoids_it(subject in subjects(), at in any::<prop::sample::Index>()) {
+    fn only_critical_checks_cap_and_no_kind_of_failure_avoids_it(subject in subjects().prop_map(without_needs), at in any::<prop::sample::Index>()) {
         let id = &at.get(&subject.checks).id;
         let critical = subject.rubric.critical();
 
@@ -238,6 +269,9 @@ proptest! {
 
     #[test]
     fn uncompiled_code_costs_exactly_the_cheapest_test((subject, mut verdicts, found) in graded_subjects(), at in any::<prop::sample::Index>()) {
+        // A real failure can also cost a budget.
+        let subject = without_needs(subject);
+
         // Such code is charged only if every public test passes.
         let mut public = Vec::new();
         for (index, check) in subject.checks.iter().enumerate() {
@@ -266,11 +300,14 @@ proptest! {
             graded(&subject, records(&subject, &verdicts), found.clone())
         };
         let undecided = with(Verdict::Inconclusive);
-        prop_assert!(undecided.provisional);
         let failed = with(Verdict::Failed);
         let passed = with(Verdict::Passed);
+
+        // The measurement of a budget does not matter once a needed check has failed.
+        let is_lost_budget = passed.exercises[0].checks[at].verdict == Verdict::NotRun;
+        prop_assert!(undecided.provisional || is_lost_budget);
         prop_assert_eq!(undecided.mark, failed.mark);
-        prop_assert_eq!(undecided.mark_at_most, passed.mark_at_most.or(passed.mark));
+        prop_assert_eq!(undecided.mark_at_most.or(undecided.mark), passed.mark_at_most.or(passed.mark));
         prop_assert_eq!(undecided.passed, failed.passed);
         prop_assert!(undecided.letter.is_none() || (undecided.letter == failed.letter && undecided.letter == passed.letter));
     }

@@ -2,7 +2,7 @@
 
 use jiff::Timestamp;
 
-use super::testing::{Subject, check_id, criterion, session, subject};
+use super::testing::{Subject, criterion, session, subject};
 use super::{score, withhold};
 use crate::scorecard::Audience;
 use moulinette_model::result::ExerciseResult;
@@ -62,9 +62,7 @@ fn only_the_verdict_of_a_secret_check_reaches_the_student() {
 fn a_blocked_budget_does_not_reveal_a_withheld_result() {
     let subject = with_secret_test();
     let rules = CourseRules::default();
-    let blocked = [results(&subject, |records| {
-        records[2].block(vec![check_id(CHECKS[0])])
-    })];
+    let blocked = [results(&subject, |_| {})];
 
     let full = score(&blocked, &rules, &session());
     assert_eq!(full.exercises[0].checks[2].verdict, Verdict::NotRun);

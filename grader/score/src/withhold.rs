@@ -78,11 +78,6 @@ fn restrict<'a>(result: &mut ExerciseResult<'a>, part: &'a PublicPart) {
     {
         let is_shown = |id: &CheckId| part.checks.iter().any(|check| check.id == *id);
         records.retain(|record| is_shown(&record.id));
-
-        // A budget that a hidden check blocks would reveal the result of that check.
-        for record in records {
-            record.retain_blockers(is_shown);
-        }
     }
 
     match &part.rubric {

@@ -47,7 +47,7 @@ fn hidden(stdout: Vec<u8>) -> Result<Vec<CheckRecord>, JudgeError> {
         shrinks: true,
         keeps_files: false,
     };
-    let runs = checking.run_hidden(&["a", "b"], None)?;
+    let runs = checking.run_hidden(&["a", "b"])?;
     Ok(runs.into_iter().map(|run| run.record).collect())
 }
 

@@ -47,6 +47,7 @@ pub(super) fn to_toml(rubric: &Rubric, criteria: &[Criterion]) -> Result<String,
         "penalties": rubric.penalties(),
         "void": rubric.voided(),
         "budget_limits": rubric.verdict_rules().limits,
+        "budget_needs": rubric.budget_needs(),
         "weightless": rubric.verdict_rules().weightless,
     }))
 }

@@ -18,7 +18,7 @@ use moulinette_course::catalog::Package;
 use moulinette_course::suite::Target;
 use moulinette_engine::grade::Grader;
 use moulinette_engine::run::RunError;
-use moulinette_model::ids::{CheckKind, ExerciseId};
+use moulinette_model::ids::ExerciseId;
 use moulinette_model::run_results::{CheckRecord, RunResults};
 use moulinette_model::scope::Scope;
 use moulinette_model::verdict::Verdict;
@@ -170,7 +170,7 @@ fn to_cases(
     // Budgets and lints are left out, because they do not test whether the code is correct.
     let mut functional_checks = Vec::new();
     for check in &package.checks {
-        if !matches!(check.id.kind(), CheckKind::Budget | CheckKind::Lint) {
+        if check.id.kind().is_functional() {
             functional_checks.push(check.id.clone());
         }
     }

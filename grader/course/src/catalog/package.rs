@@ -4,7 +4,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use super::Invalid;
-use super::calls;
 use super::inputs::{required_text, to_diagnostics, workspace_crates};
 use super::key::{lint_key, package_key, subset_key};
 use crate::checks::discovery;
@@ -184,11 +183,7 @@ impl Package {
                 retain_listed_budgets(&mut exercise, &published.checks);
                 published.checks.clone()
             }
-            None => {
-                let mut checks = list_checks(course, &exercise, public_checks)?;
-                calls::add(course, &exercise, &suite, &mut checks);
-                checks
-            }
+            None => list_checks(course, &exercise, public_checks)?,
         };
         let key = match published {
             Some(published) => published.key.clone(),

@@ -23,10 +23,10 @@ use moulinette_model::rubric::{
 use moulinette_model::rules::CourseRules;
 use moulinette_model::verdict_rules::VerdictRules;
 
-mod limits;
+mod budgets;
 mod selectors;
 
-pub use limits::explain_limits;
+pub use budgets::explain_limits;
 pub use selectors::left_to_star;
 pub(crate) use selectors::selects;
 use selectors::{CheckWeight, Known, assign_checks, assign_weights, validate_selectors};
@@ -59,6 +59,10 @@ pub struct RubricFile {
     /// or a count.
     #[serde(default)]
     budget_limits: BTreeMap<CheckId, Limit>,
+    /// Selectors of the checks that must pass for a budget to count, by the budget's check ID. The
+    /// default is the critical checks, or else all tests and hidden checks outside bonuses.
+    #[serde(default)]
+    budget_needs: BTreeMap<CheckId, Vec<String>>,
     /// The checks of weight 0. The command `handout` writes this key, since it lists these checks
     /// in no criterion.
     #[serde(default)]
@@ -190,7 +194,8 @@ pub(crate) fn rubric_with_skipped(
         };
         source.require_range("critical_cap", critical.cap, Points::ZERO..=Points::FULL);
 
-        limits::validate(&file.budget_limits, known, source);
+        budgets::validate_keys("budget_limits", file.budget_limits.keys(), known, source);
+        let budget_needs = budgets::select_needs(&file.budget_needs, known, source);
 
         // Errors are located by the positions of the criteria, so validate before any is removed.
         assemble(file.exercise.clone(), criteria.clone(), penalties, source)?;
@@ -202,7 +207,10 @@ pub(crate) fn rubric_with_skipped(
             return None;
         };
 
-        let rubric = void_checks(rubric.with_critical(critical), voided, known, source)?;
+        let rubric = rubric
+            .with_critical(critical)
+            .with_budget_needs(budget_needs);
+        let rubric = void_checks(rubric, voided, known, source)?;
         let limits = file.budget_limits;
         Some(rubric.with_verdict_rules(VerdictRules { limits, weightless }))
     })

@@ -13,7 +13,7 @@ use super::{BuildMode, BuildStage, Grader};
 use crate::run::{RunError, lints};
 use moulinette_compile::reference;
 use moulinette_course::catalog::Package;
-use moulinette_model::ids::{CheckId, CheckKind};
+use moulinette_model::ids::CheckId;
 use moulinette_model::run_results::{CheckRecord, RunResults};
 use moulinette_model::scope::Scope;
 use moulinette_model::verdict::Verdict;
@@ -61,7 +61,9 @@ impl Grader {
         let may_pass = |record: &&CheckRecord| {
             record.verdict.is_pass() || record.verdict == Verdict::Inconclusive
         };
-        let functional = records.iter().filter(|record| is_functional(&record.id));
+        let functional = records
+            .iter()
+            .filter(|record| record.id.kind().is_functional());
         let (passed, failed): (Vec<_>, Vec<_>) = functional.partition(may_pass);
 
         // A submission that passes everything or nothing needs no run of the starter.
@@ -87,7 +89,7 @@ impl Grader {
     ) -> Result<BTreeSet<CheckId>, RunError> {
         let sources = reference::starter(&self.env.course, package);
         let ids = package.checks.iter().map(|check| check.id.clone());
-        let scope = Scope::Only(ids.filter(is_functional).collect());
+        let scope = Scope::Only(ids.filter(|id| id.kind().is_functional()).collect());
         let key = self.cache_key(package, &sources, &scope);
 
         let find = || async {
@@ -133,10 +135,6 @@ impl Grader {
 fn shared(key: String) -> Passes {
     let mut all = PASSES.lock().unwrap_or_else(PoisonError::into_inner);
     Arc::clone(all.entry(key).or_default())
-}
-
-fn is_functional(id: &CheckId) -> bool {
-    !matches!(id.kind(), CheckKind::Lint | CheckKind::Budget)
 }
 
 /// Returns the IDs of the checks that earn their points in `results`.

@@ -15,23 +15,18 @@ use moulinette_model::run_results::CheckRecord;
 
 impl Checking<'_> {
     /// Runs the hidden checks `names` in one judge process, and returns their results in order.
-    /// The checks call only the `allowed_operations`, or any operation if that is `None`.
     ///
     /// # Errors
     ///
     /// Fails if the judge cannot run or does not report every check.
-    pub fn run_hidden(
-        &self,
-        names: &[&str],
-        allowed_operations: Option<&[String]>,
-    ) -> Result<Vec<CheckRun>, JudgeError> {
+    pub fn run_hidden(&self, names: &[&str]) -> Result<Vec<CheckRun>, JudgeError> {
         if names.is_empty() {
             return Ok(Vec::new());
         }
 
         // The launcher reserves the runner's user ID, so the launcher must outlive the judge.
         let launcher = self.script_launcher()?;
-        let request = self.check_request(&launcher, names, allowed_operations)?;
+        let request = self.check_request(&launcher, names)?;
         let judge = self.kit.judge();
         let error = match judging::run(
             self.sandbox,
@@ -54,18 +49,13 @@ impl Checking<'_> {
         // only the check at fault fails.
         let mut check_runs = Vec::new();
         for name in names {
-            check_runs.extend(self.run_hidden(&[name], allowed_operations)?);
+            check_runs.extend(self.run_hidden(&[name])?);
         }
         Ok(check_runs)
     }
 
     /// Returns the request that makes a judge run the hidden checks `names`.
-    fn check_request(
-        &self,
-        launcher: &Launcher,
-        names: &[&str],
-        allowed_operations: Option<&[String]>,
-    ) -> Result<Request, JudgeError> {
+    fn check_request(&self, launcher: &Launcher, names: &[&str]) -> Result<Request, JudgeError> {
         // The judge empties the folder whose size it limits. If the submission's files must stay,
         // the judge gets its own folder instead.
         let limited_folder = if self.keeps_files {
@@ -76,7 +66,6 @@ impl Checking<'_> {
         Ok(Request::Check {
             launcher: judging::for_judge(launcher, limited_folder, &self.limits)?,
             checks: names.iter().map(|name| (*name).to_owned()).collect(),
-            operations: allowed_operations.map(<[String]>::to_vec),
             seed: self.seed,
             shrinks: self.shrinks,
             timeouts: timeouts(&self.limits),

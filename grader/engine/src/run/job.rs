@@ -75,22 +75,9 @@ impl CheckJob<'_> {
     pub(super) fn hidden(&self, ids: &[CheckId]) -> Result<Vec<CheckRecord>, RunError> {
         self.settle(ids, |checking, ids| {
             let names: Vec<_> = ids.iter().map(CheckId::name).collect();
-            let check_runs = checking.run_hidden(&names, None);
+            let check_runs = checking.run_hidden(&names);
             check_runs.map_err(|error| RunError::of_judge(error, self.context))
         })
-    }
-
-    /// Runs the hidden check `id` with only these `operations`.
-    pub(super) fn reduced(
-        &self,
-        id: &CheckId,
-        operations: &[String],
-    ) -> Result<CheckRecord, RunError> {
-        let mut records = self.settle(std::slice::from_ref(id), |checking, _| {
-            let check_runs = checking.run_hidden(&[id.name()], Some(operations));
-            check_runs.map_err(|error| RunError::of_judge(error, self.context))
-        })?;
-        Ok(records.remove(0))
     }
 
     /// Calls `run` for the hidden checks `ids`, and returns the final result of each check. `run`

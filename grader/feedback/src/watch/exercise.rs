@@ -133,7 +133,7 @@ impl<'a> Watched<'a> {
             self.skip_remaining_checks();
         } else {
             self.run_lints(&build, admitted.clone()).await?;
-            self.run_budgets(&build, admitted).await?;
+            self.run_budgets(admitted).await?;
         }
 
         let mut checks = self.current_results.take();
@@ -203,8 +203,7 @@ impl<'a> Watched<'a> {
     }
 
     /// Measures the budgets on a separate build that is not incremental, as grading does.
-    /// `checked` is the build on which the other checks ran.
-    async fn run_budgets(&self, checked: &Build, admitted: Admitted) -> Result<(), RunError> {
+    async fn run_budgets(&self, admitted: Admitted) -> Result<(), RunError> {
         let budgets = Scope::Only(self.failures_first(CheckKind::Budget));
         let Ok(build) = self
             .stage
@@ -216,10 +215,7 @@ impl<'a> Watched<'a> {
 
         let options = &self.grader.options;
         let results = build.run_checks(&budgets, options).await?;
-        if let RunResults::Graded { mut checks, .. } = results {
-            let Build { context, programs } = checked;
-            let others = self.current_results.borrow().clone();
-            run::working_code::require(context, programs, options, &others, &mut checks).await?;
+        if let RunResults::Graded { checks, .. } = results {
             for record in checks {
                 self.record(record);
             }

@@ -12,7 +12,7 @@ use super::replaying::{Part, stale_verdict};
 use super::search::{BATCH, BatchOutcome, NOTHING_RAN};
 use super::shrinker;
 use super::{Case, Property, PropertyRunner, Verdict, Violation};
-use crate::calls::{AuthorError, Call, Calls, Dice, Function, Scripts, Signatures, Value};
+use crate::calls::{AuthorError, Call, Calls, Dice, Scripts, Signatures, Value};
 use crate::subject::Transcript;
 
 mod study;
@@ -58,7 +58,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
 
     /// Runs scripts, made of the calls that `calls` describes, until one violates `property`.
     fn search_calls(&mut self, calls: &Calls, property: Property<'_, L>) -> Verdict {
-        let signatures = &Signatures::new(self.select_functions(calls));
+        let signatures = &Signatures::new(&calls.functions);
         let mut valid = self.plan_scripts(calls, signatures);
         if self.study.is_some() {
             self.study = Some(self.study_reference(&mut valid, property));
@@ -90,18 +90,6 @@ impl<L: Protocol> PropertyRunner<'_, L> {
             }
         }
         Verdict::Passed
-    }
-
-    /// Returns the check's own function, followed by the operations that scripts may call.
-    fn select_functions<'c>(&self, calls: &'c Calls) -> Vec<&'c Function> {
-        let is_allowed = |operation: &&Function| match &self.operations {
-            Some(names) => names.iter().any(|name| name == operation.name),
-            None => true,
-        };
-
-        let mut functions = vec![&calls.functions[0]];
-        functions.extend(calls.functions[1..].iter().filter(is_allowed));
-        functions
     }
 
     fn plan_scripts<'s>(

@@ -23,7 +23,6 @@ pub fn request(launcher: Vec<String>, checks: &[&str]) -> Request {
     Request::Check {
         launcher: Launcher::new(launcher, None),
         checks: checks.iter().map(ToString::to_string).collect(),
-        operations: None,
         seed: 1,
         shrinks: true,
         timeouts: TIMEOUTS,

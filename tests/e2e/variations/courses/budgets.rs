@@ -89,6 +89,14 @@ impl Stack {
     fn smallest(&self) -> Option<u32>;
 }";
 
+/// `budget/smallest` is left to the default, and so needs every check.
+const NEEDS: &str = "
+[budget_needs]
+'budget/sort' = ['spec/empty', 'spec/reversed']
+'budget/unique' = ['hidden/repeats*']
+'budget/find' = ['spec/finds']
+";
+
 const WORKLOADS: &str = "
 runner::workloads! { sort, unique, find, smallest }
 fn smallest(size: usize) -> runner::Work {
@@ -116,7 +124,7 @@ fn find(size: usize) -> runner::Work {
 
 #[test]
 #[ignore = "builds a judge"]
-fn stubs_earn_no_budget_and_unrelated_failures_cost_none() {
+fn budget_counts_only_if_the_checks_that_it_needs_pass() {
     let mut settings = REQUIREMENTS.to_owned();
     for (id, kind) in [
         ("sort", "allocations"),
@@ -136,7 +144,8 @@ fn stubs_earn_no_budget_and_unrelated_failures_cost_none() {
     );
     let files = [("checks.rs", CHECKS), ("workload.rs", WORKLOADS)];
     example.write("course/exercises/lists", &files);
-    let rubric = example.set_limits("sort=10 unique=10 smallest=10 find=10");
+    let rubric = example.set_limits("sort=10 unique=10 smallest=10 find=10") + NEEDS;
+    example.write("course/rubrics", &[("lists.toml", &rubric)]);
 
     let wrong_sum = LIBRARY.replace("values.iter().sum()", "values[0]");
     let wrong_sum_and_pop = wrong_sum.replace("self.0.pop()", "None");
@@ -144,7 +153,7 @@ fn stubs_earn_no_budget_and_unrelated_failures_cost_none() {
         .submit(&[("src/lib.rs", &wrong_sum_and_pop)])
         .assert_verdicts(
         "empty=passed reversed=passed finds=passed sums=failed hidden/repeats_are_removed=passed
-        hidden/values_are_kept=failed budget/smallest=passed
+        hidden/values_are_kept=failed budget/smallest=not_run
         budget/sort=passed budget/unique=passed budget/find=passed",
     );
 
@@ -156,7 +165,7 @@ fn stubs_earn_no_budget_and_unrelated_failures_cost_none() {
     );
     example.write("", &[("card.json", &graded.0.to_string())]);
     let report = example.run("explain --scorecard card.json").stdout;
-    assert_contains(&report, "the measured code fails `spec/reversed`");
+    assert_contains(&report, "this budget needs `spec/reversed`");
 
     // A voided test counts for nobody.
     let rubric = format!("{rubric}[void]\n'spec/reversed' = 'It is wrong.'\n");

@@ -59,8 +59,7 @@ pub(super) fn remove_private_results(grading: &mut Grading, catalog: &Catalog, p
         let is_shown = |id: &CheckId| package.checks.iter().any(|check| check.id == *id);
         checks.retain(|record| is_shown(&record.id));
         for record in checks {
-            // A budget that a secret check blocks would reveal the result of that check.
-            record.retain_blockers(is_shown);
+            record.unblock();
 
             // A test becomes a stand-in only if all tests pass, the secret tests too.
             if has_secrets && record.is_stand_in {
@@ -95,7 +94,7 @@ fn may_quote_private_input(record: &CheckRecord, package: &Package) -> bool {
     match record.id.kind() {
         CheckKind::Hidden => true,
         // The figures of a budget quote nothing, but the panic of a workload may.
-        CheckKind::Budget => record.measurement.is_none() && record.blocked.is_none(),
+        CheckKind::Budget => record.measurement.is_none(),
         CheckKind::Lint => false,
         // proptest is the only crate that gets a seed, which follows from the class's seed.
         _ => package.suite.has_proptest,

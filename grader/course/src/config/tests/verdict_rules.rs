@@ -1,4 +1,4 @@
-//! Limits of budgets, and checks of weight 0.
+//! Limits and needs of budgets, and checks of weight 0.
 
 use super::{EXERCISE, RUBRIC, read_exercise, read_rubric};
 use crate::config::explain_limits;
@@ -42,4 +42,22 @@ fn checks_of_weight_zero_change_no_share_and_cap_nothing() {
     let rubric = read_rubric(text).unwrap();
     assert_eq!(rubric.automatic_points(), Exact::from(80));
     assert!(rubric.critical().checks.is_empty());
+}
+
+#[test]
+fn wrong_needs_of_budgets_are_reported_with_a_remedy() {
+    for (line, expected) in [
+        (
+            "'budget/parse-tim' = ['spec/*']",
+            "did you mean `budget/parse-time`",
+        ),
+        (
+            "'budget/parse-time' = ['spec/test_id']",
+            "did you mean `spec/test_ids`",
+        ),
+        ("'budget/parse-time' = ['budget/*']", "matches only budgets"),
+    ] {
+        let problems = read_rubric(&format!("{RUBRIC}[budget_needs]\n{line}")).unwrap_err();
+        assert!(format!("{problems:?}").contains(expected), "{problems:?}");
+    }
 }
