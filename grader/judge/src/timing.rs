@@ -50,6 +50,9 @@ pub use settings::Settings;
 const COARSE_CLOCK: &str =
     "not measured: this host's CPU clock is too coarse; grade on another host";
 
+const SLOW_SETUP: &str =
+    "not measured: the calls that prepare the input reached the CPU time limit";
+
 /// The two processes whose workloads a budget compares: the candidate, built with the submission,
 /// and the baseline, built with the reference.
 pub struct Bench {
@@ -123,6 +126,9 @@ impl Bench {
                 crash = Some(termination);
                 Outcome::unmeasured(Status::Crashed, termination.to_string())
             }
+            Err(BenchError::SlowSetup) => {
+                Outcome::unmeasured(Status::Inconclusive, SLOW_SETUP.to_owned())
+            }
             Err(BenchError::CpuLimit { .. }) => {
                 Outcome::unmeasured(Status::TimedOut, Hang::Busy.to_string())
             }
@@ -163,7 +169,7 @@ impl Bench {
             match self.prepare_and_compare(workload, size) {
                 Ok(_) => {}
                 // The CPU limit is measured by the same unreliable clock.
-                Err(BenchError::CpuLimit { .. }) => break,
+                Err(BenchError::SlowSetup | BenchError::CpuLimit { .. }) => break,
                 Err(error) => return Err(error),
             }
         }

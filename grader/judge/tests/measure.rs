@@ -163,6 +163,22 @@ fn an_endless_growth_workload_times_out() {
 }
 
 #[test]
+fn slow_setup_is_not_blamed_on_the_measured_operation() {
+    let growth = |limit| Bound::Growth {
+        sizes: vec![64, 256, 1024],
+        limit,
+    };
+    for bound in [time(2.0), growth(3.0)] {
+        let (verdict, detail, _) = measure("same", "slow_setup", bound);
+        assert_eq!(verdict, Status::Inconclusive);
+        assert!(detail.contains("prepare the input"), "{detail}");
+    }
+
+    // The two smaller sizes show that the operation itself is quadratic.
+    assert_eq!(measure("same", "slow_setup", growth(1.2)).0, Status::Failed);
+}
+
+#[test]
 fn a_deadlocked_workload_is_reported_as_a_deadlock() {
     let (verdict, detail, _) = measure("same", "deadlocked", time(2.0));
     assert_eq!(

@@ -252,11 +252,10 @@ fn invalid_reply() -> BenchError {
 fn termination_error(termination: Termination, request: &WorkRequest, cpu: Duration) -> BenchError {
     let status = match termination {
         Termination::Hung(Hang::Busy) => {
-            let iterations = match request {
-                WorkRequest::Run { iterations } => *iterations,
-                _ => 0,
+            return match *request {
+                WorkRequest::Run { iterations } => BenchError::CpuLimit { cpu, iterations },
+                _ => BenchError::SlowSetup,
             };
-            return BenchError::CpuLimit { cpu, iterations };
         }
         Termination::Hung(_) => Status::TimedOut,
         Termination::OutOfMemory => Status::OutOfMemory,

@@ -18,11 +18,13 @@ pub enum BenchError {
     Failed(Box<Reason>),
     /// The submission's bench crashed in this way.
     Crashed(Termination),
-    /// The submission exceeded the CPU limit of one request.
+    /// The submission exceeded the CPU limit while a workload or its inputs were set up.
+    SlowSetup,
+    /// The measured operation exceeded the CPU limit of one request.
     CpuLimit {
         /// The CPU time used.
         cpu: Duration,
-        /// The iterations requested; 0 during setup.
+        /// The iterations requested.
         iterations: u64,
     },
 }
@@ -51,7 +53,7 @@ impl BenchError {
             Self::Crashed(termination) => {
                 InternalError::BaselineFailed(Status::Crashed, termination.to_string())
             }
-            Self::CpuLimit { .. } => InternalError::BaselineCpuLimit,
+            Self::SlowSetup | Self::CpuLimit { .. } => InternalError::BaselineCpuLimit,
         })
     }
 }

@@ -42,8 +42,14 @@ impl Bench {
         // Each size gets a series: a process of the submission, and the costs measured in it.
         let mut all_series = Vec::new();
         for &size in sizes {
-            all_series.push(self.start_series(workload, size)?);
+            match self.start_series(workload, size) {
+                Ok(series) => all_series.push(series),
+                // The smaller sizes can still show that the operation is too slow.
+                Err(BenchError::SlowSetup) if all_series.len() >= 2 => break,
+                Err(error) => return Err(error),
+            }
         }
+        let has_all_sizes = all_series.len() == sizes.len();
 
         let mut sampling = Sampling::new(self.settings, limit, MARGIN, UNIT);
         while sampling.needs_samples() {
@@ -71,6 +77,10 @@ impl Bench {
         {
             sampling = Sampling::new(self.settings, limit, MARGIN, UNIT);
             median_costs = self.sample_first_calls(workload, &all_calls, &mut sampling)?;
+        }
+
+        if !has_all_sizes && sampling.outcome().verdict != Status::Failed {
+            return Err(BenchError::SlowSetup);
         }
 
         // The exponent depends only on the submission: `start_series` ran the reference only to

@@ -45,7 +45,7 @@ impl Bench {
     ) -> Result<Outcome, BenchError> {
         match self.measure_ratio(workload, size, limit) {
             // Whether very slow code times out depends on the host, so report it as over the limit.
-            Err(BenchError::CpuLimit { cpu, iterations }) if iterations > 0 => {
+            Err(BenchError::CpuLimit { cpu, iterations }) => {
                 let baseline = self
                     .baseline
                     .run(iterations)

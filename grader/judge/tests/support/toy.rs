@@ -377,6 +377,14 @@ fn endless(_: usize) -> runner::Work {
     })
 }
 
+/// Like [`pairs`], but the submission's setup does not end above size 256.
+fn slow_setup(size: usize) -> runner::Work {
+    if part() != "baseline" && size > 256 {
+        inject(Fault::Loop);
+    }
+    pairs(size)
+}
+
 /// Deadlocks during the submission's setup.
 fn deadlocked(_: usize) -> runner::Work {
     if part() != "baseline" {
@@ -415,7 +423,7 @@ fn ages(_: usize) -> runner::Work {
     })
 }
 
-runner::workloads! { sum, pairs, wrong, endless, deadlocked, dies, ages }
+runner::workloads! { sum, pairs, wrong, endless, deadlocked, dies, ages, slow_setup }
 
 /// The workloads of a submission whose `sum` is slower than the baseline's.
 const SLOWER: runner::Table = &[

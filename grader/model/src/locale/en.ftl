@@ -327,6 +327,7 @@ runtime-phrases =
     .later-result = the first result is right, but a later one differs
     .wrong-result = Code that returns wrong results is not measured.
     .coarse-clock = not measured: this host's CPU clock is too coarse; grade on another host
+    .slow-setup = not measured: the calls that prepare the input reached the CPU time limit
     .still-clock = not measured: the CPU clock did not advance
 
 ## Terminal summary and explain

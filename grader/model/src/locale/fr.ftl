@@ -333,6 +333,7 @@ runtime-phrases =
     .later-result = le premier résultat est juste, mais un des suivants diffère
     .wrong-result = Un code qui rend des résultats faux n'est pas mesuré.
     .coarse-clock = pas de mesure : l'horloge de cette machine est trop imprécise ; corrigez sur une autre machine
+    .slow-setup = pas de mesure : les appels qui préparent l'entrée ont atteint la limite de temps CPU
     .still-clock = pas de mesure : l'horloge du processeur n'a pas avancé
 
 ## Terminal summary and explain
