@@ -397,7 +397,7 @@ mod tests {
                         requirement.id
                     );
                 }
-                assert!(text.contains("* | ≤ 60 | R"), "{id}");
+                assert!(text.contains("* | ≤ 70 | R"), "{id}");
                 assert_eq!(
                     text.contains("ne passe pas* |"),
                     language == Language::French,

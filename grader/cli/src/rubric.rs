@@ -185,7 +185,10 @@ fn describe(package: &Package) -> String {
     }
 
     if !critical.checks.is_empty() {
-        text += &format!("  Cap if a critical check fails: {}\n", critical.cap);
+        text += &format!(
+            "  Marked out of {} if a critical check fails\n",
+            critical.cap
+        );
     }
     for (id, reason) in rubric.voided() {
         text += &format!("  Does not count: {id}: {}\n", reason.default_wording());

@@ -81,7 +81,7 @@ impl Exact {
     }
 
     /// Rounds up to a hundredth.
-    pub(crate) fn round_up(&self) -> Points {
+    pub fn round_up(&self) -> Points {
         let hundredths = self.times(&Self::hundred()).0.ceil();
         Points::from_hundredths(hundredths.try_into().unwrap_or(u64::MAX))
     }

@@ -27,21 +27,30 @@ pub struct Rubric {
     verdict_rules: VerdictRules,
 }
 
-/// The checks that must all pass for an exercise to earn more than a cap.
+/// The checks that must all pass for an exercise to be marked out of 100.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Critical {
     /// The critical checks; may be empty.
     pub checks: BTreeSet<CheckId>,
-    /// The most points that all criteria earn together, bonuses included, if a critical check
-    /// fails.
+    /// The points out of which the exercise is marked if a critical check fails.
     pub cap: Points,
+}
+
+impl Critical {
+    /// Converts `points` out of 100 to the points of work that fails a critical check. With a cap
+    /// of 70, 90 points give 63. No bonus lifts the result above the cap.
+    pub fn apply_cap(&self, points: &Exact) -> Exact {
+        let cap = Exact::from(self.cap);
+        let scaled = points.times(&cap).over(&Exact::hundred());
+        scaled.min(cap)
+    }
 }
 
 impl Default for Critical {
     fn default() -> Self {
         Self {
             checks: BTreeSet::new(),
-            cap: Points::from_hundredths(6000),
+            cap: Points::from_hundredths(7000),
         }
     }
 }

@@ -190,7 +190,7 @@ fn points_per_weight(criterion: &Criterion) -> Exact {
 }
 
 /// Returns the exercise's points if each check has the verdict that `verdict_of` gives. The points
-/// are limited to the rubric's cap if a critical check has not passed.
+/// are scaled to the rubric's cap if a critical check has not passed.
 ///
 /// `hand` has the points that an instructor gave by hand, or is `None` while they are awaited.
 /// `findings` has the number of findings of each failed lint.
@@ -213,7 +213,7 @@ pub(crate) fn points_before_penalties(
         .filter(|id| !rubric.voided().contains_key(id))
         .any(|id| triggers_cap(id, verdict_of(id), findings.contains_key(id)));
     if is_capped {
-        total.min(critical.cap.into())
+        critical.apply_cap(&total)
     } else {
         total
     }

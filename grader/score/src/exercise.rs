@@ -11,7 +11,7 @@ use moulinette_model::exact::Exact;
 use moulinette_model::ids::CheckId;
 use moulinette_model::points::{Points, Weight};
 use moulinette_model::result::ExerciseResult;
-use moulinette_model::rubric::{Criterion, Rubric};
+use moulinette_model::rubric::{Criterion, Critical, Rubric};
 use moulinette_model::rules::CourseRules;
 use moulinette_model::run_results::RunResults;
 use moulinette_model::verdict::Verdict;
@@ -50,9 +50,9 @@ pub(crate) fn score(
     // This call also writes the criterion and the points of each check into `checks`.
     let (criteria, earned) = score_criteria(rubric, hand, verdict_of, &finding_counts, &mut checks);
 
-    let cap = find_exceeded_cap(&checks, &earned, rubric.critical().cap);
+    let cap = find_cap(&checks, &earned, rubric.critical());
     let capped = match &cap {
-        Some(cap) => Exact::from(cap.limit),
+        Some(_) => rubric.critical().apply_cap(&earned),
         None => earned,
     };
 
@@ -244,9 +244,9 @@ fn best_case(
     criteria::points_before_penalties(rubric, hand, best_verdict_of, findings)
 }
 
-/// Returns the cap on the exercise, if a critical check did not pass and the `uncapped` points
-/// exceed `limit`.
-fn find_exceeded_cap(checks: &[CheckScore], uncapped: &Exact, limit: Points) -> Option<CapScore> {
+/// Returns the cap on the exercise, if a critical check did not pass and the cap lowers the
+/// `uncapped` points.
+fn find_cap(checks: &[CheckScore], uncapped: &Exact, critical: &Critical) -> Option<CapScore> {
     let mut failed = Vec::new();
     for check in checks {
         if check.triggers_cap() {
@@ -254,12 +254,14 @@ fn find_exceeded_cap(checks: &[CheckScore], uncapped: &Exact, limit: Points) -> 
         }
     }
 
-    if failed.is_empty() || *uncapped <= Exact::from(limit) {
+    let scaled = critical.apply_cap(uncapped);
+    if failed.is_empty() || scaled == *uncapped {
         return None;
     }
     Some(CapScore {
-        limit,
+        limit: critical.cap,
         uncapped: uncapped.round(),
+        scaled: Some(scaled.round()),
         checks: failed,
     })
 }

@@ -133,7 +133,7 @@ fn late_days_match_the_model_around_clock_changes() {
 }
 
 /// The model's points are multiples of one over this, which all divisors of the test divide.
-const UNIT: i128 = 720_720 * 720_720;
+const UNIT: i128 = 720_720 * 720_720 * 10_000;
 
 fn pick<T: Copy>(random: &mut TestRng, values: &[T]) -> T {
     values[random.next_u32() as usize % values.len()]
@@ -197,7 +197,7 @@ fn sample(id: &str, rules: &CourseRules, random: &mut TestRng) -> Sample {
         }
     }
     if failed.contains(&("spec/d", Verdict::Failed)) {
-        sum = sum.min(UNIT * cap / 100);
+        sum = sum.min(UNIT * 100) * cap / 10_000;
     }
 
     let mut subject = subject(id, vec![criterion("all", 100.0, CHECKS.as_flattened())]);

@@ -156,7 +156,7 @@ fn found() -> impl Strategy<Value = Vec<Finding>> {
 /// An exercise, a verdict for each of its checks, findings.
 fn graded_subjects() -> impl Strategy<Value = (Subject, Vec<Verdict>, Vec<Finding>)> {
     (subjects(), found()).prop_flat_map(|(subject, found)| {
-        // Most checks pass, so that the points often exceed the cap.
+        // Most checks pass, so that budgets often count.
         let verdict = prop_oneof![
             Just(Verdict::Passed),
             proptest::sample::select(&VERDICTS[..])
@@ -247,7 +247,7 @@ proptest! {
                 earned = earned.plus(&super::criteria::score(criterion, None, verdict_of, &Default::default()).earned);
             }
             let caps = critical.checks.contains(id) && verdict != Some(Verdict::Passed);
-            let expected = if caps { earned.clone().min(critical.cap.into()) } else { earned.clone() };
+            let expected = if caps { earned.over(&Exact::hundred()).min(Exact::ONE).times(&critical.cap.into()) } else { earned.clone() };
 
             prop_assert_eq!(&exercise.exact, &expected);
             prop_assert_eq!(exercise.cap.map(|cap| cap.checks), (exercise.exact < earned).then(|| vec![id.clone()]));
@@ -337,8 +337,8 @@ proptest! {
         let earned: Points = exercise.criteria.iter().map(|criterion| criterion.points.earned).sum();
         let lost: Points = exercise.penalties.iter().map(|penalty| penalty.lost).sum();
         let late = exercise.late.as_ref().map_or(Points::ZERO, |late| late.lost);
-        prop_assert!(exercise.cap.as_ref().is_none_or(|cap| is_near(cap.uncapped, earned, exercise.criteria.len()) && cap.limit <= cap.uncapped));
-        let earned = exercise.cap.as_ref().map_or(earned, |cap| cap.limit);
+        prop_assert!(exercise.cap.as_ref().is_none_or(|cap| is_near(cap.uncapped, earned, exercise.criteria.len()) && cap.scaled <= Some(cap.limit.min(cap.uncapped))));
+        let earned = exercise.cap.as_ref().and_then(|cap| cap.scaled).unwrap_or(earned);
         prop_assert!(is_near(earned.saturating_sub(lost), exercise.percentage.plus(late), exercise.criteria.len()));
     }
 

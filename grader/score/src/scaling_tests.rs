@@ -51,5 +51,13 @@ fn critical_cap_stays_a_percentage() {
         checks: [check_id("spec/a")].into(),
         cap: points(60.0),
     });
-    assert_eq!(mark(&subject), Some(59.0));
+    assert_eq!(mark(&subject), Some(80.0 * 0.6 - 1.0));
+}
+
+#[test]
+fn cap_scales_the_points_and_no_bonus_exceeds_the_cap() {
+    for (earned, expected) in [(0, 0), (60, 42), (90, 63), (110, 70)] {
+        let capped = Critical::default().apply_cap(&earned.into());
+        assert_eq!(capped, expected.into());
+    }
 }

@@ -247,8 +247,12 @@ pub struct MissingCompletion {
 pub struct CapScore {
     /// The most points that the exercise can earn under the cap, before penalties.
     pub limit: Points,
-    /// The points that the criteria earned, which exceed `limit`.
+    /// The points that the criteria earned, out of 100.
     pub uncapped: Points,
+    /// The same points out of `limit`, before penalties. Absent before version 4.0, where capped
+    /// work earned exactly `limit`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub scaled: Option<Points>,
     /// The critical checks that did not pass, in the exercise's order.
     pub checks: Vec<CheckId>,
 }

@@ -1,5 +1,6 @@
 //! The command `rubric check`, which validates all settings, and says which files and dates apply.
 
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use jiff::Timestamp;
@@ -10,6 +11,7 @@ use crate::{CliError, Common, output, selection, session};
 use moulinette_course::catalog::{Catalog, Invalid, Package};
 use moulinette_course::{Course, Origin, config};
 use moulinette_model::dates::{Dated, Dates};
+use moulinette_model::exact::Exact;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::points::Points;
 use moulinette_model::rules::{CourseRules, HiddenResults};
@@ -65,10 +67,40 @@ pub(super) fn run(common: &Common) -> Result<String, CliError> {
     lines.extend(list_dates(rules, None, &rules.exercises));
     lines.extend(shares::table(&catalog));
     lines.push(super::describe_pass_mark(rules));
+    lines.extend(describe_caps(&catalog));
 
     let count = report::count(catalog.packages.len(), "rubric");
     lines.push(format!("course.toml and {count} are valid"));
     Ok(report::sanitize(&lines.join("\n")))
+}
+
+/// Returns a line for each cap in `catalog`, with the points that capped work needs to pass.
+fn describe_caps(catalog: &Catalog) -> Vec<String> {
+    let mut exercises_by_cap: BTreeMap<Points, Vec<&ExerciseId>> = BTreeMap::new();
+    for (id, package) in &catalog.packages {
+        let critical = package.rubric.critical();
+        if !critical.checks.is_empty() {
+            exercises_by_cap.entry(critical.cap).or_default().push(id);
+        }
+    }
+
+    let pass_mark = catalog.rules.pass_mark;
+    let mut lines = Vec::new();
+    for (cap, exercises) in exercises_by_cap {
+        let place = match exercises.as_slice() {
+            [id] => id.to_string(),
+            _ => report::count(exercises.len(), "exercise"),
+        };
+        let outcome = if cap < pass_mark {
+            "cannot pass".to_owned()
+        } else {
+            let share = Exact::from(pass_mark).over(&cap.into());
+            let needed = share.times(&Exact::hundred()).round_up();
+            format!("needs {needed} of 100 points to pass")
+        };
+        lines.push(format!("Cap of {cap} % in {place}: capped work {outcome}"));
+    }
+    lines
 }
 
 /// Asks clippy and the compiler whether the names in the lints of `catalog` exist. Only warns if

@@ -49,7 +49,8 @@ pub struct CourseFile {
     /// The lowest passing percentage, whatever the scale: 50 means 10 out of 20.
     #[schemars(extend("maximum" = 100))]
     pass_mark: Points,
-    /// The most that an exercise earns if a critical check fails, from 0 to 100. Defaults to 60.
+    /// The points out of which an exercise is marked if a critical check fails, from 0 to 100.
+    /// Defaults to 70.
     #[schemars(extend("maximum" = 100))]
     critical_cap: Option<Points>,
     /// The IANA time zone of dates and late days. Without it, a late day is 24 hours.

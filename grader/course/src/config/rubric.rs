@@ -1,7 +1,7 @@
 //! Parses `rubrics/exNN.toml` and assigns each check to a criterion.
 //!
 //! A *criterion* is a group of checks that share a number of points. Unless every *critical* check
-//! passes, the exercise's points are limited to a *cap*. A *voided* check counts for nobody.
+//! passes, the exercise is marked out of a *cap*. A *voided* check counts for nobody.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -43,7 +43,7 @@ pub struct RubricFile {
     /// Selectors of the critical checks, usually invariants such as `I1`. Unless they all pass, the exercise is capped.
     #[serde(default)]
     critical: Vec<String>,
-    /// The most points, from 0 to 100, that the exercise can earn if a critical check fails.
+    /// The points, from 0 to 100, out of which the exercise is marked if a critical check fails.
     /// Defaults to the value in course.toml.
     #[schemars(extend("maximum" = 100))]
     critical_cap: Option<Points>,

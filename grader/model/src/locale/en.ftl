@@ -99,15 +99,17 @@ is-capped = capped
 summary-graded = { $count } of { $total } checks passed
 summary-refused = refused, so no check was run
 summary-penalised = { $summary }, but { $points } lost for { $causes }
+cap-scales = Capped: marked out of { $limit } ({ $scaled } for { $uncapped })
+cap-cuts = Capped at { $limit } ({ $uncapped } uncapped)
 capped =
     { $count ->
-        [one] Capped at { $limit } ({ $uncapped } uncapped) because { $count } critical check did not pass: { $names }
-       *[other] Capped at { $limit } ({ $uncapped } uncapped) because { $count } critical checks did not pass: { $names }
+        [one] { $effect } because { $count } critical check did not pass: { $names }
+       *[other] { $effect } because { $count } critical checks did not pass: { $names }
     }
 capped-undecided =
     { $count ->
-        [one] Capped at { $limit } ({ $uncapped } uncapped) if this inconclusive critical check fails: { $names }
-       *[other] Capped at { $limit } ({ $uncapped } uncapped) if one of these { $count } inconclusive critical checks fails: { $names }
+        [one] { $effect } if this inconclusive critical check fails: { $names }
+       *[other] { $effect } if one of these { $count } inconclusive critical checks fails: { $names }
     }
 file-problems =
     { $count ->
@@ -499,10 +501,10 @@ watch-hint-none = The course has no hint for this failure. Press s for the state
 
 statement-requirements = Requirements
 statement-uncounted = does not count
-statement-cap = Unless all critical checks pass, the exercise earns at most { $cap } of its 100 points.
+statement-cap = Unless all critical checks pass, the exercise is capped: its points are scaled from 100 to { $cap }.
 statement-by-hand = marked by hand
 cap-row = Maximum unless all critical checks pass
-cap-invariants = The mark is capped at { $cap } if one of these invariants is broken:
+cap-invariants = If one of these invariants is broken, the work is capped, and its points are scaled from 100 to { $cap }:
 uncapped-invariants = These invariants must hold, but do not cap the mark:
 cap-core = Their checks need only the core operations, which must be there and make progress: { $operations }.
 requirements =

@@ -107,15 +107,17 @@ summary-graded =
     }
 summary-refused = refusé, donc aucune vérification n'a été lancée
 summary-penalised = { $summary }, mais { $points } en moins pour { $causes }
+cap-scales = Plafonné : noté sur { $limit } ({ $scaled } pour { $uncapped })
+cap-cuts = Plafonné à { $limit } ({ $uncapped } sans plafond)
 capped =
     { $count ->
-        [one] Plafonné à { $limit } ({ $uncapped } sans plafond) car { $count } vérification critique ne passe pas : { $names }
-       *[other] Plafonné à { $limit } ({ $uncapped } sans plafond) car { $count } vérifications critiques ne passent pas : { $names }
+        [one] { $effect } car { $count } vérification critique ne passe pas : { $names }
+       *[other] { $effect } car { $count } vérifications critiques ne passent pas : { $names }
     }
 capped-undecided =
     { $count ->
-        [one] Plafonné à { $limit } ({ $uncapped } sans plafond) si cette vérification critique indécise échoue : { $names }
-       *[other] Plafonné à { $limit } ({ $uncapped } sans plafond) si l'une de ces { $count } vérifications critiques indécises échoue : { $names }
+        [one] { $effect } si cette vérification critique indécise échoue : { $names }
+       *[other] { $effect } si l'une de ces { $count } vérifications critiques indécises échoue : { $names }
     }
 file-problems =
     { $count ->
@@ -505,10 +507,10 @@ watch-hint-none = Le cours n'a pas d'indice pour cet échec. Appuyez sur s pour 
 
 statement-requirements = Exigences
 statement-uncounted = ne compte pas
-statement-cap = Si une vérification critique ne passe pas, l'exercice rapporte au plus { $cap } points sur 100.
+statement-cap = Si une vérification critique ne passe pas, l'exercice est plafonné : ses points sont ramenés sur { $cap } au lieu de 100.
 statement-by-hand = corrigé à la main
 cap-row = Note maximale si une vérification critique ne passe pas
-cap-invariants = La note est plafonnée à { $cap } si l'un de ces invariants est violé :
+cap-invariants = Si l'un de ces invariants est violé, le travail est plafonné, et ses points sont ramenés sur { $cap } au lieu de 100 :
 uncapped-invariants = Ces invariants doivent tenir, mais ne plafonnent pas la note :
 cap-core = Leurs vérifications n'exigent que les opérations de base, qui doivent exister et progresser : { $operations }.
 requirements =

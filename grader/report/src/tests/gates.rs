@@ -113,6 +113,7 @@ fn capped_exercise_is_not_green() {
     exercise.cap = Some(CapScore {
         limit: exercise.percentage,
         uncapped: Points::FULL,
+        scaled: None,
         checks: vec![exercise.checks[0].id.clone()],
     });
 

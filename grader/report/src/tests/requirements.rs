@@ -47,6 +47,7 @@ fn cap_by(card: &mut Scorecard, index: usize) {
     exercise.cap = Some(CapScore {
         limit: Points::rounded(60.0),
         uncapped: Points::rounded(91.0),
+        scaled: Some(Points::rounded(54.6)),
         checks,
     });
 }

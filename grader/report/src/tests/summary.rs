@@ -53,6 +53,7 @@ fn a_range_claims_no_pass_letter_or_cap_that_it_does_not_settle() {
     exercise.cap = Some(CapScore {
         limit: low,
         uncapped: high,
+        scaled: None,
         checks: vec![exercise.checks[0].id.clone()],
     });
     let text = crate::render(&card, Format::Terminal, &Options::default());
@@ -154,6 +155,7 @@ fn every_report_explains_a_cap() {
     exercise.cap = Some(CapScore {
         limit: Points::rounded(60.0),
         uncapped: Points::rounded(91.0),
+        scaled: Some(Points::rounded(54.6)),
         checks: vec![exercise.checks[6].id.clone()],
     });
     let formats = [
@@ -180,7 +182,7 @@ fn every_report_explains_a_cap() {
             .split_whitespace()
             .collect::<Vec<_>>()
             .join(" ");
-        let expected = "Capped at 60 (91 points uncapped) because 1 critical check did not pass: hidden/threads";
+        let expected = "Capped: marked out of 60 (54.6 for 91 points) because 1 critical check did not pass: hidden/threads";
         assert!(words.contains(expected), "{text}");
     }
 }

@@ -59,14 +59,24 @@ fn criterion_points(exercise: &ExerciseScore, criterion: &CriterionScore) -> Str
 /// the critical checks that caused it. Returns `None` if the exercise is not capped.
 pub fn cap(exercise: &ExerciseScore) -> Option<String> {
     let cap = exercise.cap.as_ref()?;
+    let uncapped = points(cap.uncapped);
+    let effect = match cap.scaled {
+        Some(scaled) => tr!(
+            "cap-scales",
+            limit = cap.limit,
+            uncapped = uncapped,
+            scaled = scaled
+        ),
+        None => tr!("cap-cuts", limit = cap.limit, uncapped = uncapped),
+    };
+
     Some(tr!(
         if exercise.is_cap_undecided() {
             "capped-undecided"
         } else {
             "capped"
         },
-        limit = cap.limit,
-        uncapped = points(cap.uncapped),
+        effect = effect,
         count = cap.checks.len(),
         names = first_checks(cap.checks.iter())
     ))

@@ -6,9 +6,9 @@ use std::process::Command;
 
 use crate::support::{PROGRAM, Sample, cache, copy, finish, grade, repository, run, scratch};
 
-/// Returns a sample that is capped at 60, above the pass mark.
+/// Returns a sample that is capped, but above the pass mark.
 fn capped() -> Sample {
-    Sample::named("ex00", "merge-forgets-local-tick")
+    Sample::named("ex00", "forgets-its-index-when-decoded")
 }
 
 fn last_line(text: &str) -> &str {
