@@ -92,6 +92,7 @@ pub(super) fn run(args: &CohortArgs, common: &Common) -> Result<Exit, CliError> 
 
     let course = update.apply_rubrics(session::course(common)?)?;
     let catalog = Arc::new(select(args, update.existing_class(), &course, common)?);
+    update.class.refuse_old_scoring(&catalog)?;
     let mut grader = set_up_class(args, &mut update, &course, &catalog, common)?;
 
     // Grade the uploads that have no final results yet.

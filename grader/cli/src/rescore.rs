@@ -4,20 +4,24 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 
-use super::applied_course::GradingArgs;
+use super::applied_course::{self, GradingArgs};
 use super::class_folder::{self, Failures, SyncedFolder};
 use super::export::ExportArgs;
 use super::update::{self, UpdateArgs};
 use super::{CliError, Common, Exit, class_course, class_rubrics, output, session};
 use moulinette_cohort::class::folder;
-use moulinette_cohort::{Class, FolderLink};
-use moulinette_course::catalog::read_rules;
+use moulinette_cohort::{Class, FolderLink, Settings};
+use moulinette_course::Course;
+use moulinette_course::catalog::{Catalog, read_rules};
 use moulinette_host::signals;
 use moulinette_report::sanitize;
 
 mod course_change;
 
 use course_change::CourseChange;
+
+const NEW_SCORING: &str = "The class was scored by an earlier version. Capped work is now marked \
+    out of `critical_cap`, and a budget counts only if the checks that it needs pass.";
 
 #[derive(Debug, Args)]
 pub(super) struct RescoreArgs {
@@ -165,10 +169,13 @@ fn rescore_class(dir: &Path, args: &RescoreArgs, common: &Common) -> Result<Exit
     // Take over newer groups and extensions from `--moodle-worksheet`, if that option is given.
     update::follow_worksheet(&mut pending, &args.exports, &catalog)?;
 
-    // A budget's limit and a weight of 0 can change verdicts, unlike the rest of a rubric.
-    let recorded = &pending.class.state.settings;
-    let settings = recorded.clone().with_verdict_rules(&catalog);
-    let may_change_verdicts = settings != *recorded;
+    let settings = choose_settings(&pending.class, &course, &catalog, common)?;
+    if pending.class.awaits_new_scoring(&catalog) {
+        output::print(NEW_SCORING)?;
+        pending.class.accept_new_scoring();
+    }
+
+    let may_change_verdicts = settings != pending.class.state.settings;
     if may_change_verdicts {
         pending.set_settings(settings)?;
     }
@@ -212,4 +219,29 @@ fn rescore_class(dir: &Path, args: &RescoreArgs, common: &Common) -> Result<Exit
 
     // Fail if the work of any student is left without a mark.
     update::require_graded(ungraded_count, &class)
+}
+
+/// Returns the settings under which `class` needs results, in order to be scored with `catalog`.
+fn choose_settings(
+    class: &Class,
+    course: &Course,
+    catalog: &Catalog,
+    common: &Common,
+) -> Result<Settings, CliError> {
+    // A budget's limit and a weight of 0 can change verdicts, unlike the rest of a rubric.
+    let recorded = &class.state.settings;
+    let settings = recorded.clone().with_verdict_rules(catalog);
+    if !class.awaits_new_scoring(catalog) {
+        return Ok(settings);
+    }
+
+    // `cohort` refuses this class, so only this command can grade the class with new checks.
+    let present = applied_course::compute_settings(class, course, catalog, common)?;
+    let is_outdated = settings != *recorded || present.exercises != recorded.exercises;
+    let mut exercises = present.exercises.keys();
+    let has_all_sources = exercises.all(|id| recorded.exercises.contains_key(id));
+    if is_outdated && has_all_sources {
+        return Ok(present);
+    }
+    Ok(settings)
 }

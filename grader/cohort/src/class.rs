@@ -37,6 +37,7 @@ pub(crate) mod materials;
 pub(crate) mod renumbering;
 pub(crate) mod rubrics;
 mod same_checks;
+mod scoring_version;
 pub(crate) mod setting_change;
 pub(crate) mod state;
 pub(crate) mod state_diff;

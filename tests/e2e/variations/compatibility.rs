@@ -393,6 +393,61 @@ fn removed_keys_that_do_not_concern_a_class_leave_its_record_usable() {
     }
 }
 
+/// Unpacks the files of version 3.0, with a critical check in the course and in the class's record.
+/// Version 3.0 left the 65.33 points of `example-wrong` as they were, since they are below the cap.
+fn unpack_with_cap() -> TempDir {
+    let lines = ["critical = ['hidden/*']", "critical_cap = 75"];
+    let site = unpack(&repository().join("tests/compatibility/3.0.0.tar.gz"));
+
+    let place = "# `moulinette schema rubric` describes every key.";
+    for (file, line_break) in [
+        ("course/rubrics/example.toml", "\n"),
+        ("class/class.json", r"\n"),
+        ("class/history/0002.json", r"\n"),
+    ] {
+        replace(&site, file, place, &lines.join(line_break));
+    }
+    site
+}
+
+#[test]
+fn a_class_with_a_cap_keeps_its_marks_until_the_new_scoring_is_applied() {
+    let site = unpack_with_cap();
+    let grades = site.path().join("class/grades.csv");
+    let recorded = read_rows(&grades);
+
+    run(&site, "rescore class --course course");
+    for arguments in ["cohort --output class", "mark class"] {
+        let error = run_refused(&site, arguments);
+        assert!(error.contains("preview the new marks"), "{error}");
+    }
+    assert_eq!(read_rows(&grades), recorded);
+
+    run(&site, "rescore class --course course --apply");
+    assert_eq!(read_rows(&grades)[4]["example"], "49.00");
+
+    let error = run_refused(&site, "history class --restore 2");
+    assert!(error.contains("choose a later state"), "{error}");
+}
+
+#[test]
+#[ignore = "grades a recorded class again"]
+fn a_class_with_a_cap_and_other_checks_is_graded_again_by_rescore() {
+    let site = unpack_with_cap();
+    replace(
+        &site,
+        "course/exercises/example/checks.rs",
+        "\nfn ",
+        "\nfn renamed_",
+    );
+
+    run(&site, "rescore class --course course --apply");
+    run(&site, "cohort --output class --course course");
+
+    let grades = read_rows(&site.path().join("class/grades.csv"));
+    assert_eq!(grades[4]["example"], "49.00");
+}
+
 #[test]
 fn a_criterion_that_version_3_hid_stays_hidden_from_students() {
     let site = unpack(&repository().join("tests/compatibility/3.0.0.tar.gz"));

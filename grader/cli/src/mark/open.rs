@@ -29,6 +29,7 @@ pub(super) fn open(dir: &Path, common: &Common) -> Result<Opened, CliError> {
     Class::refuse_own_rubrics(dir)?;
 
     let (parts, warning) = choose_parts(&class, common)?;
+    class.refuse_old_scoring(&parts.catalog)?;
     let marking = Marking::open(class, parts.catalog, parts.materials, file_times)?;
     Ok(Opened { marking, warning })
 }

@@ -88,6 +88,8 @@ impl<'a> ClassGrader<'a> {
             )));
         };
 
+        class.refuse_old_scoring(&catalog)?;
+
         let mut common = self.common.clone();
         common.quiet |= self.has_warned.replace(true);
         let recorded = &class.state.settings;

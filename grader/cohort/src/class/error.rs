@@ -48,6 +48,18 @@ pub enum ClassError {
         /// Whether moulinette 3.0 can still open the class.
         is_of_version_3: bool,
     },
+    #[error(
+        "`{dir}` was scored by an earlier version of moulinette, in which caps and budgets counted \
+         differently; preview the new marks with `{rescore}`, then add `--apply`, or finish the class \
+         with that version (see docs/stability.md)",
+        rescore = advise!("rescore {}", dir.display())
+    )]
+    OldScoring { dir: PathBuf },
+    #[error(
+        "state {number} was scored by an earlier version of moulinette, in which caps and budgets \
+         counted differently; choose a later state"
+    )]
+    StateWithOldScoring { number: u32 },
     #[error("you may not read `{dir}`; ask its owner to share it with a group of yours")]
     PermissionDenied { dir: PathBuf },
     #[error("`{dir}` has no {STATE_FILE}; give the `--output` of `cohort`")]

@@ -10,6 +10,7 @@ use serde::{Deserialize, Serialize};
 use super::judgement::Judgements;
 use super::marker_files::MarkerFiles;
 use super::rubrics::Rubrics;
+use super::scoring_version::ScoringVersion;
 use super::setting_change::Change;
 use super::teachers_grades::TeachersGrade;
 use crate::disk::storage::StateFormat;
@@ -29,6 +30,9 @@ use moulinette_report::diff::Marks;
 pub struct ClassState {
     /// The format version.
     pub(crate) format: StateFormat,
+    /// The rules by which the marks are computed.
+    #[serde(default = "ScoringVersion::unnamed")]
+    pub(crate) scoring: ScoringVersion,
     /// The last change that was recorded in the history.
     pub revision: Revision,
     /// The settings that a run changed, if the run has saved this state but has not recorded the

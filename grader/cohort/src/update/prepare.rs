@@ -6,7 +6,7 @@ use super::announce;
 use super::error::{Unconfirmed, UpdateError};
 use crate::CohortError;
 use crate::class::setting_change::Change;
-use crate::class::{renumbering, state_diff};
+use crate::class::{ClassError, renumbering, state_diff};
 use crate::decisions::adjustments;
 use crate::decisions::marking;
 use crate::disk::layout::APPLIED_RUBRICS;
@@ -23,12 +23,14 @@ impl Update {
     /// Fails in these cases:
     ///
     /// - The adjustments are invalid.
-    /// - The class was graded with other checks.
+    /// - The class was graded with other checks, or scored by rules that give other marks.
     /// - The new roster gives a student's ID to another person.
     ///
     /// Without `--confirm`, also fails if the update would undo an earlier change, or if the scale
     /// of the marks changes while an adjustment keeps its number.
     pub fn prepare(&mut self, course: &Course, catalog: &Catalog) -> Result<(), CohortError> {
+        self.upgrade_scoring(catalog)?;
+
         if !self.is_restoring()
             && let Some(saved) = &self.saved_state
         {
@@ -60,6 +62,19 @@ impl Update {
             return Ok(());
         }
         Ok(self.refuse_unconfirmed_changes()?)
+    }
+
+    /// Moves an older class to the present rules of scoring. Fails if that could change a mark.
+    fn upgrade_scoring(&mut self, catalog: &Catalog) -> Result<(), CohortError> {
+        if let Some(number) = self.restored
+            && self.class.awaits_new_scoring(catalog)
+        {
+            return Err(ClassError::StateWithOldScoring { number }.into());
+        }
+
+        self.class.refuse_old_scoring(catalog)?;
+        self.class.accept_new_scoring();
+        Ok(())
     }
 
     /// Fails if `catalog` has an exercise that the class has not graded, or has graded with other

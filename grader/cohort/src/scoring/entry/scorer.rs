@@ -39,6 +39,8 @@ impl<'a> Scorer<'a> {
         catalog: &'a Catalog,
         hand_marks: Store<'a>,
     ) -> Result<Self, CohortError> {
+        class.refuse_old_scoring(catalog)?;
+
         Ok(Self {
             class,
             catalog,

@@ -1,0 +1,55 @@
+//! Keeps the marks of an older class until the instructor has applied the scoring of version 4.
+//!
+//! Version 4 scales capped work, and has another rule for the checks that a budget needs. The same
+//! results and rubrics can therefore give other marks than before.
+
+use serde::{Deserialize, Serialize};
+
+use super::{Class, ClassError};
+use crate::CohortError;
+use moulinette_course::catalog::Catalog;
+
+/// The rules by which a class's marks are computed from its results.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) enum ScoringVersion {
+    /// The rules of moulinette 2 and 3.
+    #[serde(rename = "3")]
+    V3,
+    /// The present rules.
+    #[default]
+    #[serde(rename = "4")]
+    V4,
+}
+
+impl ScoringVersion {
+    /// Returns the version of a stored state that names no version.
+    pub(super) fn unnamed() -> Self {
+        Self::V3
+    }
+}
+
+impl Class {
+    /// Returns whether the class was scored by older rules, and `catalog` has a cap or a budget, for
+    /// which those rules differ.
+    pub fn awaits_new_scoring(&self, catalog: &Catalog) -> bool {
+        let has_cap_or_budget = catalog.packages.values().any(|package| {
+            let has_cap = !package.rubric.critical().checks.is_empty();
+            has_cap || !package.exercise.budgets.is_empty()
+        });
+        self.state.scoring == ScoringVersion::V3 && has_cap_or_budget
+    }
+
+    /// Lets the class be scored by the present rules. Nothing is written.
+    pub fn accept_new_scoring(&mut self) {
+        self.state.scoring = ScoringVersion::V4;
+    }
+
+    /// Fails if the class [awaits the new scoring](Self::awaits_new_scoring).
+    pub fn refuse_old_scoring(&self, catalog: &Catalog) -> Result<(), CohortError> {
+        if self.awaits_new_scoring(catalog) {
+            let dir = self.dir.clone();
+            return Err(ClassError::OldScoring { dir }.into());
+        }
+        Ok(())
+    }
+}
