@@ -223,12 +223,13 @@ impl Default for CourseRules {
 }
 
 impl LatePolicy {
-    /// Returns a policy without due dates.
+    /// Returns a policy without due dates. If a due date comes from elsewhere, such as from Moodle,
+    /// late work loses nothing.
     pub fn none() -> Self {
         Self {
             grace_minutes: 0,
             percent_per_day: 0.0,
-            max_days: 0,
+            max_days: u32::MAX,
             floor: 0.0,
             due: None,
             personal_dues: BTreeMap::new(),

@@ -83,6 +83,16 @@ mod tests {
     use super::*;
 
     #[test]
+    fn late_work_loses_nothing_without_a_late_policy() {
+        for days in [1, 400] {
+            assert_eq!(
+                fraction_after_penalty(&LatePolicy::none(), days),
+                Exact::ONE
+            );
+        }
+    }
+
+    #[test]
     fn due_day_includes_its_last_second() {
         let id = crate::testing::exercise_id("ex00");
         for (due, submitted_at, days) in [
