@@ -42,7 +42,7 @@ impl ModuleFolders {
 
     /// Returns the folders of the submodule `mod name { .. }`. On such a module, the value of a
     /// `#[path]` names a folder.
-    pub fn of_inline_module(&self, name: &str, path_attribute: Option<&str>) -> Self {
+    pub(crate) fn of_inline_module(&self, name: &str, path_attribute: Option<&str>) -> Self {
         match path_attribute {
             Some(folder) => Self::both(join(&self.for_paths, folder)),
             None => Self::both(self.folder_named_after(name)),
