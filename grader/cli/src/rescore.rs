@@ -14,6 +14,7 @@ use moulinette_cohort::{Class, FolderLink, Settings};
 use moulinette_course::Course;
 use moulinette_course::catalog::{Catalog, read_rules};
 use moulinette_host::signals;
+use moulinette_moodle::Address;
 use moulinette_report::sanitize;
 
 mod course_change;
@@ -41,7 +42,7 @@ pub(super) struct RescoreArgs {
 /// Runs the command `rescore`. Records the new marks with `--apply`, and otherwise only prints a
 /// preview.
 pub(super) fn run(args: &RescoreArgs, common: &Common) -> Result<Exit, CliError> {
-    let mut dirs = class_folder::list_classes(&args.dir).unwrap_or_default();
+    let dirs = class_folder::list_classes(&args.dir).unwrap_or_default();
     let site = class_folder::read_site(&args.dir).unwrap_or_default();
     if dirs.is_empty() && site.is_none() {
         return rescore_class(&args.dir, args, common);
@@ -52,10 +53,55 @@ pub(super) fn run(args: &RescoreArgs, common: &Common) -> Result<Exit, CliError>
         ));
     }
 
+    let names_folders = common.course.is_some() || common.rubrics.is_some();
+
     // Each class recalls its rubrics itself, because one week can have other rubrics.
     let common = &class_course::recall_course(&args.dir, common)?;
+    let result = rescore_folder(dirs, site.as_ref(), args, common);
+    if !args.apply || site.is_none() {
+        return result;
+    }
+
+    // Later assignments must not get a course or rubrics that a class has refused.
+    if result.is_ok() {
+        remember_for_new_classes(&args.dir, common)?;
+    } else if names_folders {
+        let dir = args.dir.display();
+        let warning = format!(
+            "new assignments in `{dir}` get the earlier course and rubrics until this command \
+             succeeds for all classes"
+        );
+        output::warn(&warning, common);
+    }
+    result
+}
+
+/// Makes the synced folder `dir` remember the course and the rubrics that `common` selects.
+fn remember_for_new_classes(dir: &Path, common: &Common) -> Result<(), CliError> {
+    FolderLink::Course
+        .write(dir, common.course.as_deref())
+        .map_err(CliError::failed)?;
+
+    // With `--assignment`, the rubrics are meant for that assignment alone.
+    if common.assignment.is_none() {
+        let rubrics = class_rubrics::choose(dir, common)?;
+        FolderLink::Rubrics
+            .write(dir, rubrics.as_deref())
+            .map_err(CliError::failed)?;
+    }
+    Ok(())
+}
+
+/// Rescores the classes in `dirs`. A folder that is synced with a `site` first gets a class for each
+/// new assignment.
+fn rescore_folder(
+    mut dirs: Vec<PathBuf>,
+    site: Option<&Address>,
+    args: &RescoreArgs,
+    common: &Common,
+) -> Result<Exit, CliError> {
     let mut failures = Failures::default();
-    if let Some(site) = &site {
+    if let Some(site) = site {
         // Moulinette 3 did not remember a folder's rubrics, so a new class could get wrong ones.
         if common.rubrics.is_none() {
             class_rubrics::refuse_own(&args.dir)?;
@@ -72,14 +118,6 @@ pub(super) fn run(args: &RescoreArgs, common: &Common) -> Result<Exit, CliError>
         let rules = read_rules(course)?;
         let dir = &args.dir;
         let folder = SyncedFolder { dir, site, course };
-        if args.apply {
-            folder.remember(FolderLink::Course, common.course.as_deref())?;
-        }
-
-        // With `--assignment`, the rubrics are meant for that assignment alone.
-        if args.apply && common.assignment.is_none() {
-            folder.remember(FolderLink::Rubrics, common.rubrics.as_deref())?;
-        }
 
         let mut new = class_folder::list_new(dir, &rules);
         new.retain(|it| {

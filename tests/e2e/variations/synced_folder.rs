@@ -246,6 +246,13 @@ fn folder_remembers_its_rubrics() {
     assert_eq!(first.site().users[&11].gradebook, None);
 
     run(&site, "rescore classes --apply").expect(0);
+
+    // A refused change leaves the rubrics of later weeks as they are.
+    let remembered = site.read("classes/.rubrics.json");
+    let refused = run(&site, "rescore classes --apply --rubrics none");
+    assert_contains(&refused.stderr, "get the earlier course and rubrics");
+    assert_eq!(site.read("classes/.rubrics.json"), remembered);
+
     upload(&second, 11, "alpha");
     run(&site, send).expect(0);
     assert_eq!(first.site().users[&11].gradebook, Some(20.0));
