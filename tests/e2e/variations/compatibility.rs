@@ -427,7 +427,16 @@ fn a_class_with_a_cap_keeps_its_marks_until_the_new_scoring_is_applied() {
     assert_eq!(read_rows(&grades)[4]["example"], "49.00");
 
     let error = run_refused(&site, "history class --restore 2");
-    assert!(error.contains("choose a later state"), "{error}");
+    assert!(error.contains("since the upgrade"), "{error}");
+}
+
+#[test]
+fn a_class_with_a_cap_waits_even_if_the_course_has_dropped_the_cap() {
+    let site = unpack_with_cap();
+    replace(&site, "course/rubrics/example.toml", "['hidden/*']", "[]");
+
+    let error = run_refused(&site, "cohort --output class");
+    assert!(error.contains("preview the new marks"), "{error}");
 }
 
 #[test]

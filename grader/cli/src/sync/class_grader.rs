@@ -96,8 +96,8 @@ impl<'a> ClassGrader<'a> {
         let grader = self.grading.grader(course, recorded.seed, &common)?;
         if let Some(setting) = recorded.difference(&Settings::of(&grader, &catalog)) {
             return Err(CliError::Failed(format!(
-                "the class and this run differ in {setting}; run `{rescore} --apply` to grade the \
-                 class again, then start `sync` again"
+                "the class and this run differ in {setting}; `{rescore}` previews the new marks; \
+                 run `{rescore} --apply`, then start `sync` again"
             )));
         }
 

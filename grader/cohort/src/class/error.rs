@@ -57,7 +57,7 @@ pub enum ClassError {
     OldScoring { dir: PathBuf },
     #[error(
         "state {number} was scored by an earlier version of moulinette, in which caps and budgets \
-         counted differently; choose a later state"
+         counted differently; only states since the upgrade can be restored"
     )]
     StateWithOldScoring { number: u32 },
     #[error("you may not read `{dir}`; ask its owner to share it with a group of yours")]
@@ -85,12 +85,12 @@ pub enum ClassError {
     /// `names` lists the own rubrics, as in `course.toml, ex00.toml`.
     #[error(
         "`{dir}` has its own version of {names}, but rubrics now come only from the course or from \
-         `--rubrics`; nothing was changed. To keep the marks, copy {names} from `{record}` to a new \
-         folder `{folder}`, and run `{rescore}`. If you made the class or its folder of classes \
-         with `--rubrics`, rescore that class or folder with the same option instead",
+         `--rubrics`; nothing was changed. Copy {names} from `{record}` to a new folder `{folder}`, \
+         preview the marks with `{rescore}`, then add `--apply`. If you made the class or its folder \
+         of classes with `--rubrics`, rescore that class or folder with the same option instead",
         folder = suggest_folder(dir),
         record = dir.join(APPLIED_RUBRICS).display(),
-        rescore = advise!("rescore {} --apply --rubrics {}", dir.display(), suggest_folder(dir))
+        rescore = advise!("rescore {} --rubrics {}", dir.display(), suggest_folder(dir))
     )]
     OwnRubrics { dir: PathBuf, names: String },
     #[error(

@@ -10,33 +10,41 @@ use crate::CohortError;
 use moulinette_course::catalog::Catalog;
 
 /// The rules by which a class's marks are computed from its results.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(
+    Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, derive_more::Display,
+)]
 pub(crate) enum ScoringVersion {
     /// The rules of moulinette 2 and 3.
     #[serde(rename = "3")]
+    #[display("version 3")]
     V3,
     /// The present rules.
     #[default]
     #[serde(rename = "4")]
+    #[display("version 4")]
     V4,
 }
 
 impl ScoringVersion {
     /// Returns the version of a stored state that names no version.
-    pub(super) fn unnamed() -> Self {
+    pub(super) fn of_older_state() -> Self {
         Self::V3
     }
 }
 
 impl Class {
-    /// Returns whether the class was scored by older rules, and `catalog` has a cap or a budget, for
-    /// which those rules differ.
+    /// Returns whether the class was scored by older rules, and has a cap or a budget, for which
+    /// those rules differ. `catalog` has the present rubrics.
     pub fn awaits_new_scoring(&self, catalog: &Catalog) -> bool {
+        if self.state.scoring == ScoringVersion::V4 {
+            return false;
+        }
+
         let has_cap_or_budget = catalog.packages.values().any(|package| {
             let has_cap = !package.rubric.critical().checks.is_empty();
             has_cap || !package.exercise.budgets.is_empty()
         });
-        self.state.scoring == ScoringVersion::V3 && has_cap_or_budget
+        has_cap_or_budget || self.state.rubrics.has_critical_checks()
     }
 
     /// Lets the class be scored by the present rules. Nothing is written.

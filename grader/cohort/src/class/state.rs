@@ -31,7 +31,7 @@ pub struct ClassState {
     /// The format version.
     pub(crate) format: StateFormat,
     /// The rules by which the marks are computed.
-    #[serde(default = "ScoringVersion::unnamed")]
+    #[serde(default = "ScoringVersion::of_older_state")]
     pub(crate) scoring: ScoringVersion,
     /// The last change that was recorded in the history.
     pub revision: Revision,
