@@ -51,6 +51,7 @@ pub(super) fn run(common: &Common) -> Result<String, CliError> {
     warnings.extend(catalog.packages.values().filter_map(unassigned_warning));
     for package in catalog.packages.values() {
         warnings.extend(shares::lint_warning(&course, package));
+        warnings.extend(budget_warnings(package));
     }
     for warning in &warnings {
         output::warn(warning, common);
@@ -72,6 +73,23 @@ pub(super) fn run(common: &Common) -> Result<String, CliError> {
     let count = report::count(catalog.packages.len(), "rubric");
     lines.push(format!("course.toml and {count} are valid"));
     Ok(report::sanitize(&lines.join("\n")))
+}
+
+/// Returns a warning for each budget of `package` that counts, but needs no check.
+fn budget_warnings(package: &Package) -> Vec<String> {
+    let rubric = &package.rubric;
+    let mut warnings = Vec::new();
+    for budget in &package.exercise.budgets {
+        let id = budget.check_id();
+        if rubric.needed_by(&id).is_empty() && !rubric.voided().contains_key(&id) {
+            warnings.push(format!(
+                "`{id}` of {} needs no check, so an empty function may earn its points; select a \
+                 check that counts in `[budget_needs]`",
+                package.exercise.id
+            ));
+        }
+    }
+    warnings
 }
 
 /// Returns a line for each cap in `catalog`, with the points that capped work needs to pass.
@@ -98,7 +116,9 @@ fn describe_caps(catalog: &Catalog) -> Vec<String> {
             let needed = share.times(&Exact::hundred()).round_up();
             format!("needs {needed} of 100 points to pass")
         };
-        lines.push(format!("Cap of {cap} % in {place}: capped work {outcome}"));
+        lines.push(format!(
+            "Cap of {cap} points in {place}: capped work {outcome}"
+        ));
     }
     lines
 }

@@ -164,3 +164,24 @@ fn a_class_is_marked_out_of_20_and_hidden_results_wait_for_the_due_date() {
         &["hidden/", "15.00 / 20, letter C"],
     );
 }
+
+#[test]
+fn rubric_check_explains_caps_and_warns_of_a_budget_without_needs() {
+    let folder = scratch();
+    let rubric = fs::read_to_string(repository().join("rubrics/ex00.toml")).unwrap();
+    let edited = format!("critical_cap = 40\nbudget_needs.'budget/merge-growth' = []\n{rubric}");
+    fs::write(folder.path().join("ex00.toml"), edited).unwrap();
+
+    let checked = run(folder.path(), "rubric check .").expect(0);
+    assert_contains_all(
+        &checked.stderr,
+        &["`budget/merge-growth` of ex00 needs no check"],
+    );
+    assert_contains_all(
+        &checked.stdout,
+        &[
+            "in ex00: capped work cannot pass",
+            "in 29 exercises: capped work needs 71.43 of 100",
+        ],
+    );
+}
