@@ -38,7 +38,7 @@ pub(super) fn choose(dir: &Path, common: &Common) -> Result<Option<PathBuf>, Cli
 }
 
 /// Fails if `dir` or a class in `dir` has its own rubrics from moulinette 3.
-pub(super) fn refuse_own(dir: &Path) -> Result<(), CliError> {
+pub(super) fn refuse_own_rubrics(dir: &Path) -> Result<(), CliError> {
     Class::refuse_own_rubrics(dir)?;
     for class in class_folder::list_classes(dir)? {
         Class::refuse_own_rubrics(&class)?;

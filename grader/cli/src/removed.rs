@@ -10,7 +10,7 @@ pub(super) fn explain(error: &clap::Error, program: &mut clap::Command) -> Optio
     let name = match error.kind() {
         ErrorKind::UnknownArgument => {
             let argument = error.get(ContextKind::InvalidArg)?.to_string();
-            // A surplus value could have the name of a removed key.
+            // clap also reports unexpected values here, such as a folder named `term`.
             argument.starts_with("--").then_some(argument)?
         }
         ErrorKind::InvalidSubcommand if is_at_top_level(error, program) => {

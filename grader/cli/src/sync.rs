@@ -64,7 +64,7 @@ pub(super) fn run(args: &SyncArgs, common: &Common) -> Result<Exit, CliError> {
     };
     let has_classes = !class_folder::list_classes(dir)?.is_empty();
     if is_class || has_classes {
-        require_same_rubrics(dir, common)?;
+        require_remembered_in_all_classes(dir, common)?;
     } else {
         // A guessed course is refused before a token is asked for.
         class_course::for_grading(dir, common)?;
@@ -154,8 +154,8 @@ fn require_synced(class: &Class, common: &Common) -> Result<(), CliError> {
 
 /// Fails if the existing class or folder `dir` has lost its rubrics, or if `--rubrics` names other
 /// rubrics. Only `rescore` changes the rubrics of a synced class, because it has a preview.
-fn require_same_rubrics(dir: &Path, common: &Common) -> Result<(), CliError> {
-    class_rubrics::refuse_own(dir)?;
+fn require_remembered_in_all_classes(dir: &Path, common: &Common) -> Result<(), CliError> {
+    class_rubrics::refuse_own_rubrics(dir)?;
 
     if folder::is_class(dir) || class_folder::read_site(dir)?.is_some() {
         class_rubrics::require_remembered(dir, common)?;

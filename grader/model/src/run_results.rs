@@ -163,7 +163,7 @@ impl CheckRecord {
     }
 
     /// Restores the measured result of a budget that a version before 4.0 stored as `not_run`.
-    pub fn unblock(&mut self) {
+    pub fn restore_measured_result(&mut self) {
         let Some(blocked) = self.blocked.take() else {
             return;
         };

@@ -37,7 +37,7 @@ impl VerdictRules {
         }
 
         for record in checks {
-            record.unblock();
+            record.restore_measured_result();
 
             let old_limit = earlier.limits.get(&record.id);
             let new_limit = self.limits.get(&record.id);

@@ -22,19 +22,21 @@ pub(crate) fn apply_needs(
     rubric: &Rubric,
 ) -> CheckRecord {
     let mut record = record.clone();
-    record.unblock();
-    if record.id.kind() != CheckKind::Budget || !may_pass(record.verdict) {
+    record.restore_measured_result();
+    if record.id.kind() != CheckKind::Budget || !is_passed_or_undecided(record.verdict) {
         return record;
     }
 
     let verdict_of = |id: &CheckId| match records.get(id) {
-        // A stand-in has passed, and only bears the cost of a compile error in other code.
+        // This test passed. Its failing verdict is for a compile error in code that no test runs.
         Some(needed) if needed.is_stand_in => Verdict::Passed,
         Some(needed) => needed.verdict,
         None => Verdict::NotRun,
     };
     let needed = rubric.needed_by(&record.id);
-    let failed = needed.iter().find(|id| !may_pass(verdict_of(id)));
+    let failed = needed
+        .iter()
+        .find(|id| !is_passed_or_undecided(verdict_of(id)));
     let undecided = needed
         .iter()
         .find(|id| verdict_of(id) == Verdict::Inconclusive);
@@ -56,7 +58,7 @@ pub(crate) fn apply_needs(
     record
 }
 
-fn may_pass(verdict: Verdict) -> bool {
+fn is_passed_or_undecided(verdict: Verdict) -> bool {
     matches!(verdict, Verdict::Passed | Verdict::Inconclusive)
 }
 

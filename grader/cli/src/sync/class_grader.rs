@@ -168,7 +168,7 @@ impl Host for ClassGrader<'_> {
     fn list_course_edits(&self, class: &Class) -> Result<Vec<String>, SyncError> {
         let folder = FolderLink::Rubrics.find(&class.dir)?;
 
-        // If the course is invalid, the log has said so, and that the applied course counts.
+        // `watch_course` reports an invalid course. The applied course then stays in use.
         let Ok(course) = applied_course::read_present(self.dir, self.common) else {
             return Ok(Vec::new());
         };

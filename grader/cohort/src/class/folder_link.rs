@@ -53,8 +53,8 @@ impl FolderLink {
             inode: fs_err::metadata(dir)?.ino(),
         };
 
-        // JSON cannot hold a path that is not UTF-8. Such a course has to be given each time, but
-        // forgotten rubrics would change marks.
+        // JSON cannot hold a path that is not UTF-8. A run without its course fails by itself, but
+        // a run without its rubrics would give other marks.
         let Ok(json) = serde_json::to_vec(&paths) else {
             return match self {
                 Self::Course => storage::remove(&file),

@@ -73,7 +73,7 @@ impl Rubrics {
     }
 
     /// Returns the names of the files that an earlier version kept as the class's own.
-    pub(crate) fn list_own(&self) -> Vec<&str> {
+    pub(crate) fn list_own_files(&self) -> Vec<&str> {
         let own = self.0.iter().filter(|(_, file)| file.replaces.is_some());
         own.map(|(name, _)| name.as_str()).collect()
     }

@@ -74,15 +74,15 @@ impl Class {
     }
 
     /// Fails if `dir` holds a class to which moulinette 2 or 3 gave its own version of a rubric.
-    /// Nothing is written. A class that cannot be opened passes.
+    /// Nothing is written. Other errors are left to [`Self::open`].
     ///
-    /// [`Self::open`] accepts such a class, because an update with `--rubrics` can take it over.
+    /// [`Self::open`] accepts such a class, because an update with `--rubrics` is the remedy.
     pub fn refuse_own_rubrics(dir: &Path) -> Result<(), CohortError> {
         let Ok(class) = Self::open(dir) else {
             return Ok(());
         };
 
-        let names = class.state.rubrics.list_own().join(", ");
+        let names = class.state.rubrics.list_own_files().join(", ");
         if names.is_empty() {
             return Ok(());
         }

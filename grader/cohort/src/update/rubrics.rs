@@ -12,7 +12,7 @@ impl Update {
     ///
     /// # Errors
     ///
-    /// Fails if the class holds a version of a rubric that the update would pass over: an edit in
+    /// Fails if the class holds a version of a rubric that the update would ignore: an edit in
     /// `applied-rubrics/`, or an own rubric from moulinette 3.
     pub fn apply_rubrics(&mut self, mut course: Course) -> Result<Course, CohortError> {
         self.require_files_for_own_rubrics(&course)?;
@@ -32,7 +32,7 @@ impl Update {
     /// Fails unless `--rubrics` has given `course` a file for each of the class's own rubrics. With
     /// these files, moulinette 3 would have used the same rubrics.
     fn require_files_for_own_rubrics(&self, course: &Course) -> Result<(), ClassError> {
-        let own = self.class.state.rubrics.list_own();
+        let own = self.class.state.rubrics.list_own_files();
         if own.iter().all(|name| course.has_replaced_rubric(name)) {
             return Ok(());
         }

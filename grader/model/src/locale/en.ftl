@@ -99,7 +99,7 @@ is-capped = capped
 summary-graded = { $count } of { $total } checks passed
 summary-refused = refused, so no check was run
 summary-penalised = { $summary }, but { $points } lost for { $causes }
-cap-scales = Capped: marked out of { $limit } ({ $scaled } for { $uncapped })
+cap-scales = Capped: marked out of { $limit } ({ $uncapped } scaled to { $scaled })
 cap-cuts = Capped at { $limit } ({ $uncapped } uncapped)
 capped =
     { $count ->

@@ -107,7 +107,7 @@ summary-graded =
     }
 summary-refused = refusé, donc aucune vérification n'a été lancée
 summary-penalised = { $summary }, mais { $points } en moins pour { $causes }
-cap-scales = Plafonné : noté sur { $limit } ({ $scaled } pour { $uncapped })
+cap-scales = Plafonné : noté sur { $limit } ({ $uncapped } sur 100, soit { $scaled })
 cap-cuts = Plafonné à { $limit } ({ $uncapped } sans plafond)
 capped =
     { $count ->

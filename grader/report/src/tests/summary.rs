@@ -182,7 +182,7 @@ fn every_report_explains_a_cap() {
             .split_whitespace()
             .collect::<Vec<_>>()
             .join(" ");
-        let expected = "Capped: marked out of 60 (54.6 for 91 points) because 1 critical check did not pass: hidden/threads";
+        let expected = "Capped: marked out of 60 (91 points scaled to 54.6) because 1 critical check did not pass: hidden/threads";
         assert!(words.contains(expected), "{text}");
     }
 }

@@ -76,7 +76,7 @@ fn list_keys<'a>(parent: &'a Value, name: &str) -> impl Iterator<Item = &'a Stri
 /// Drops all removed keys from the recorded rubrics of `state`, in which [`find`] finds none.
 pub(crate) fn drop_unused(state: &mut ClassState) {
     for (name, text) in state.rubrics.files_mut() {
-        // The instructor chooses the keys of this file.
+        // This file's keys are the instructor's IDs of concepts, and one could be `term`.
         if name == "concepts.toml" {
             continue;
         }

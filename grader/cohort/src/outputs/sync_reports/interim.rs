@@ -59,7 +59,7 @@ pub(super) fn remove_private_results(grading: &mut Grading, catalog: &Catalog, p
         let is_shown = |id: &CheckId| package.checks.iter().any(|check| check.id == *id);
         checks.retain(|record| is_shown(&record.id));
         for record in checks {
-            record.unblock();
+            record.restore_measured_result();
 
             // A test becomes a stand-in only if all tests pass, the secret tests too.
             if has_secrets && record.is_stand_in {
