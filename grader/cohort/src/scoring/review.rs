@@ -50,9 +50,6 @@ pub(crate) fn review(scorer: &Scorer<'_>, entry: &mut Entry<'_>) {
         }
     }
 
-    // The section comes from the roster, which has no line for the author of an unmatched upload.
-    let has_matched_work = row.attempt.is_some() && !student.is_unmatched_author;
-    if has_matched_work {}
     if scorer.class.state.unlisted.contains(&student.id) {
         let text = "missing from the latest roster, and kept; `--remove ID` takes a student out of the class";
         items.push(Attention::new(Concern::Roster, text));
