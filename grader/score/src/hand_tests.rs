@@ -86,7 +86,7 @@ fn cap_includes_hand_points() {
     mixed.rubric = mixed.rubric.with_critical(critical);
     let result = || mixed.graded(Verdict::Passed, &[("spec/a", Verdict::Failed)], Vec::new());
     let marks = [None, Some(1.0), Some(20.0)].map(|design| card(result(), design).mark);
-    assert_eq!(marks, [60.0, 56.0, 60.0].map(|mark| Some(points(mark))));
+    assert_eq!(marks, [40.5, 33.6, 45.0].map(|mark| Some(points(mark))));
 }
 
 #[test]

@@ -26,7 +26,7 @@ fn single(result: ExerciseResult<'_>) -> ExerciseScore {
 fn two_criteria() -> Vec<Criterion> {
     vec![
         criterion("merge", 30.0, &["spec/a", "spec/b", "hidden/c"]),
-        criterion("order", 70.0, &["hidden/d", "budget/e"]),
+        criterion("order", 70.0, &["hidden/d", "spec/e"]),
     ]
 }
 
@@ -160,7 +160,7 @@ fn one_finding_reported_twice_costs_once() {
 #[test]
 fn an_inconclusive_check_makes_the_mark_a_range() {
     let subject = subject("ex00", two_criteria());
-    let undecided = [("budget/e", Verdict::Inconclusive), ("hidden/d", FAILED)];
+    let undecided = [("spec/e", Verdict::Inconclusive), ("hidden/d", FAILED)];
     let result = card(&[subject.graded(PASSED, &undecided, vec![])]);
     assert_eq!(
         (result.mark, result.mark_at_most),
@@ -326,11 +326,7 @@ fn lateness_is_counted_in_started_days_after_a_grace() {
     let at = |time: &str| {
         let mut session = session();
         session.submitted_at = Some(time.parse().expect("a time"));
-        let result = subject.graded(
-            PASSED,
-            &[("hidden/d", FAILED), ("budget/e", PASSED)],
-            vec![],
-        );
+        let result = subject.graded(PASSED, &[("hidden/d", FAILED), ("spec/e", PASSED)], vec![]);
         let card = score(&[result], &rules, &session);
         (
             card.exercises[0]
@@ -471,7 +467,7 @@ fn a_student_does_not_see_what_hidden_checks_are_worth() {
         ("spec/b", true, true),
         ("hidden/c", true, false),
         ("hidden/d", false, false),
-        ("budget/e", false, false),
+        ("spec/e", false, false),
     ];
     assert_eq!(
         shown,
@@ -507,7 +503,7 @@ fn a_voided_check_neither_counts_nor_caps() {
                 .number(),
         )
     };
-    assert_eq!(mark(&[]), Some(60.0));
+    assert_eq!(mark(&[]), Some(56.0));
     assert_eq!(mark(&["spec/a"]), Some(85.0));
     assert_eq!(mark(&["spec/a", "spec/d"]), Some(50.0));
     assert_eq!(mark(&["spec/a", "spec/b", "spec/c", "spec/d"]), None);

@@ -44,9 +44,16 @@ kind = "allocations"
 size = 1024
 "#;
 
-/// The table of the rubric with the limits of [`BUDGETS`].
-const BUDGET_LIMITS: &str =
-    "[budget_limits]\n'budget/merge-time' = 4\n'budget/compare-allocations' = 16\n";
+/// The tables of the rubric with the limits and the needs of [`BUDGETS`].
+const BUDGET_LIMITS: &str = "
+[budget_limits]
+'budget/merge-time' = 4
+'budget/compare-allocations' = 16
+
+[budget_needs]
+'budget/merge-time' = ['spec/test_merge']
+'budget/compare-allocations' = ['spec/test_merge']
+";
 
 /// Low limits, so that hangs end quickly. The memory limit must be reachable within the CPU limit:
 /// a fresh virtual machine can take 0.3 s to fault in 128 MiB.

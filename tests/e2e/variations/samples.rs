@@ -157,8 +157,12 @@ fn differences(sample: &Sample) -> String {
             .or_else(|| expected.verdicts.get("default"))
             .map_or("passed", |verdict| verdict.as_str());
         let verdict = check["verdict"].as_str().expect("a check has a verdict");
-        // A busy host can leave a budget inconclusive even after retries.
-        if verdict != wanted && !(verdict == "inconclusive" && id.starts_with("budget/")) {
+
+        // A busy host can leave a budget inconclusive even after retries. A budget within its limit
+        // is `not_run` if a needed check has failed.
+        let is_uncounted = wanted == "passed" && verdict == "not_run";
+        let is_excused = id.starts_with("budget/") && (verdict == "inconclusive" || is_uncounted);
+        if verdict != wanted && !is_excused {
             let _ = writeln!(
                 found,
                 "  {id} is {verdict} instead of {wanted}: {}",

@@ -111,7 +111,11 @@ fn rubric(exercise: &str) -> Rubric {
         missing_docs: price(0.5, 5.0),
         policy: price(5.0, 20.0),
     };
-    Rubric::new(exercise.parse().expect("an id"), criteria, penalties).expect("a valid rubric")
+    let needs = ["budget/merge-time", "budget/compare-growth"]
+        .map(|budget| (id(budget), [id("spec/test_tick")].into()));
+    Rubric::new(exercise.parse().expect("an id"), criteria, penalties)
+        .expect("a valid rubric")
+        .with_budget_needs(needs.into())
 }
 
 fn exercise(exercise: &str, title: &str) -> Exercise {

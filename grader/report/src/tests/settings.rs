@@ -11,7 +11,7 @@ use moulinette_model::verdict::Verdict;
 use moulinette_score::testing::{check_id, criterion, points, session, subject};
 use moulinette_score::{self as score, gates};
 
-/// Scores an exercise whose hidden check is critical, with a cap of 49.98.
+/// Scores an exercise whose hidden check is critical. If that check fails, the cap leaves 49.98.
 fn card(rules: &CourseRules, hidden: Verdict, now: &str) -> Scorecard {
     let mut subject = subject(
         "ex00",
@@ -19,7 +19,7 @@ fn card(rules: &CourseRules, hidden: Verdict, now: &str) -> Scorecard {
     );
     subject.rubric = subject.rubric.with_critical(Critical {
         checks: [check_id("hidden/sorts")].into(),
-        cap: points(49.98),
+        cap: points(99.96),
     });
     let results = [subject.graded(Verdict::Passed, &[("hidden/sorts", hidden)], Vec::new())];
     Scorecard {

@@ -46,9 +46,9 @@ fn thresholds_are_undecided_only_inside_the_range_of_the_mark() {
 fn critical_gate_does_not_depend_on_the_cap() {
     let subject = exercise();
     let outcome = |card: Scorecard| fail_on_critical(&card, |_| &subject.rubric).outcome;
-    let below_cap = graded(&[("spec/a", Verdict::Failed), ("spec/b", Verdict::Failed)]);
-    assert_eq!(below_cap.exercises[0].cap, None);
-    assert_eq!(outcome(below_cap), Failed);
+    let without_points = card(&[subject.graded(Verdict::Failed, &[], Vec::new())]);
+    assert_eq!(without_points.exercises[0].cap, None);
+    assert_eq!(outcome(without_points), Failed);
     assert_eq!(outcome(graded(&[("spec/b", Verdict::Failed)])), Met);
     assert_eq!(outcome(graded(&[("spec/a", Verdict::NotCompiled)])), Failed);
     assert_eq!(
@@ -102,7 +102,7 @@ fn critical_lint_spares_unfinished_work() {
     for (verdict, points, outcome) in [
         (Verdict::NotRun, 75.0, Met),
         (Verdict::NotCompiled, 75.0, Met),
-        (Verdict::Failed, 60.0, Failed),
+        (Verdict::Failed, 52.5, Failed),
     ] {
         // An inconclusive test makes the upper bound a calculation of its own.
         for other in [Verdict::Passed, Verdict::Inconclusive] {

@@ -117,6 +117,10 @@ fn other_right_answers_pass_and_missing_items_cost_only_their_checks() {
     assert_eq!(graded.checks().len(), 15);
     assert_eq!(lost(&graded), [""; 0]);
 
+    let needs = "[budget_needs]\n'budget/unique_seldom_allocates' = ['hidden/each_value*']\n";
+    let rubric = example.text("course/rubrics/lists.toml") + needs;
+    example.write("course/rubrics", &[("lists.toml", &rubric)]);
+
     let missing = [("fn peek", "fn look"), ("fn weigh", "fn add_up")];
     let graded = example.submit(&[("src/lib.rs", &edit(REFERENCE, &missing))]);
     assert_eq!(

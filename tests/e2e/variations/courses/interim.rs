@@ -16,6 +16,7 @@ late = { grace_minutes = 0, percent_per_day = 0, max_days = 9, floor = 0, due = 
 
 const RUBRIC: &str = "exercise = 'lists'
 budget_limits = { 'budget/counting_seldom_allocates' = 4 }
+budget_needs = { 'budget/counting_seldom_allocates' = ['spec/*counts_*'] }
 [[criterion]]\nid = 'tests'\ntitle = 'Tests'\npoints = 80\nchecks = ['*']
 [[criterion]]\nid = 'design'\ntitle = 'Design'\npoints = 20\nmanual = true\n";
 
@@ -36,7 +37,7 @@ proptest::proptest! {
     #[test] fn any_double(number: u8) { assert_eq!(lists::double(number), 2 * u32::from(number)); }
 }\n";
 
-/// Runs the same function as the budget, so that its failure would take the budget's points.
+/// The budget needs this test, so its failure would take the budget's points.
 const SECRET: &str = "#[test]\nfn counts_seven() { assert_eq!(lists::count(&[0; 7]), 7); }\n";
 
 const REFERENCE: &str = "pub fn half(number: u32) -> u32 { number / 2 }
