@@ -76,6 +76,8 @@ pub(crate) fn render(card: &Scorecard, options: &Options) -> String {
 
 /// Names the first thing to fix in each exercise, with details if there are few exercises.
 fn write_fixes(page: &mut Page, card: &Scorecard, exercises: &[&ExerciseScore]) {
+    let capped_count = exercises.iter().filter(|it| it.cap.is_some()).count();
+
     for exercise in exercises {
         let failures = failures::by_priority(exercise);
         let problem = heading(exercise, &failures);
@@ -91,7 +93,15 @@ fn write_fixes(page: &mut Page, card: &Scorecard, exercises: &[&ExerciseScore]) 
         if is_detailed {
             write_first_fix(page, card, exercise, &failures);
         }
-        if let Some(cap) = view::cap(exercise) {
+
+        // Most unfinished work is capped, so several lists of critical checks would fill the screen.
+        let names_checks = capped_count == 1 || exercise.is_cap_undecided();
+        let cap = if names_checks {
+            view::cap(exercise)
+        } else {
+            view::cap_effect(exercise)
+        };
+        if let Some(cap) = cap {
             page.text(2, WARNING, &cap);
         }
         if is_detailed {

@@ -20,8 +20,8 @@ pub use check::{
 };
 pub(crate) use check::{is_translated, measurement, rows, rule, sentence};
 pub use deductions::{
-    cap, compile_error, costs_points, deductions, finding, findings, lateness, lost_points,
-    penalty_cause,
+    cap, cap_effect, compile_error, costs_points, deductions, finding, findings, lateness,
+    lost_points, penalty_cause,
 };
 
 /// Maximum number of checks that are named in a sentence.

@@ -59,6 +59,21 @@ fn criterion_points(exercise: &ExerciseScore, criterion: &CriterionScore) -> Str
 /// the critical checks that caused it. Returns `None` if the exercise is not capped.
 pub fn cap(exercise: &ExerciseScore) -> Option<String> {
     let cap = exercise.cap.as_ref()?;
+    Some(tr!(
+        if exercise.is_cap_undecided() {
+            "capped-undecided"
+        } else {
+            "capped"
+        },
+        effect = cap_effect(exercise)?,
+        count = cap.checks.len(),
+        names = first_checks(cap.checks.iter())
+    ))
+}
+
+/// Returns the start of the sentence of [`cap`], which has the points but not the checks.
+pub fn cap_effect(exercise: &ExerciseScore) -> Option<String> {
+    let cap = exercise.cap.as_ref()?;
     let uncapped = points(cap.uncapped);
     let effect = match cap.scaled {
         Some(scaled) => tr!(
@@ -69,17 +84,7 @@ pub fn cap(exercise: &ExerciseScore) -> Option<String> {
         ),
         None => tr!("cap-cuts", limit = cap.limit, uncapped = uncapped),
     };
-
-    Some(tr!(
-        if exercise.is_cap_undecided() {
-            "capped-undecided"
-        } else {
-            "capped"
-        },
-        effect = effect,
-        count = cap.checks.len(),
-        names = first_checks(cap.checks.iter())
-    ))
+    Some(effect)
 }
 
 /// Counts the findings behind a penalty, as in `3 compiler warnings`.
