@@ -9,6 +9,9 @@ use std::{env, fs};
 use moulinette_authoring::samples;
 use moulinette_authoring::verify::samples::{Expected, cases};
 use moulinette_course::catalog::Catalog;
+use moulinette_model::ids::{CheckId, CheckKind};
+use moulinette_model::rubric::Rubric;
+use moulinette_model::verdict::Verdict;
 use serde_json::Value;
 
 use crate::support::{
@@ -149,20 +152,18 @@ fn differences(sample: &Sample) -> String {
         .iter()
         .map(|check| (check["id"].as_str().expect("a check has a name"), check))
         .collect();
+
+    let catalog = Catalog::read(checkout(), &[sample.exercise.parse().expect("an ID")])
+        .expect("the course is valid");
+    let package = catalog.packages.values().next().expect("one is selected");
+
     let mut found = String::new();
     for (id, check) in &checks {
-        let wanted = expected
-            .verdicts
-            .get(*id)
-            .or_else(|| expected.verdicts.get("default"))
-            .map_or("passed", |verdict| verdict.as_str());
+        let wanted =
+            predict_verdict(&id.parse().expect("an ID"), &expected, &package.rubric).as_str();
         let verdict = check["verdict"].as_str().expect("a check has a verdict");
-
-        // A busy host can leave a budget inconclusive even after retries. A budget within its limit
-        // is `not_run` if a needed check has failed.
-        let is_uncounted = wanted == "passed" && verdict == "not_run";
-        let is_excused = id.starts_with("budget/") && (verdict == "inconclusive" || is_uncounted);
-        if verdict != wanted && !is_excused {
+        // A busy host can leave a budget inconclusive even after retries.
+        if verdict != wanted && !(verdict == "inconclusive" && id.starts_with("budget/")) {
             let _ = writeln!(
                 found,
                 "  {id} is {verdict} instead of {wanted}: {}",
@@ -178,4 +179,18 @@ fn differences(sample: &Sample) -> String {
         let _ = writeln!(found, "  {id} is not a check of the exercise");
     }
     found
+}
+
+/// Returns the verdict that a scorecard must give the check `id`. For a budget, `expected` has only
+/// the verdict of the measurement.
+fn predict_verdict(id: &CheckId, expected: &Expected, rubric: &Rubric) -> Verdict {
+    let default = expected.verdicts.get("default").unwrap_or(&Verdict::Passed);
+    let listed = |id: &CheckId| *expected.verdicts.get(&id.to_string()).unwrap_or(default);
+
+    let is_budget_within_limit = id.kind() == CheckKind::Budget && listed(id).is_pass();
+    let mut needed = rubric.needed_by(id).into_iter();
+    if is_budget_within_limit && needed.any(|check| !listed(check).is_pass()) {
+        return Verdict::NotRun;
+    }
+    listed(id)
 }
