@@ -74,12 +74,16 @@ pub(super) struct SyncedFolder<'a> {
     pub(super) course: &'a Course,
 }
 
-impl SyncedFolder<'_> {
-    /// Makes the synced folder remember `target`, for the classes of later assignments.
-    pub(super) fn remember(&self, link: FolderLink, target: Option<&Path>) -> Result<(), CliError> {
-        link.write(self.dir, target).map_err(CliError::failed)
-    }
+/// Makes the synced folder `dir` remember `target`, for the classes of later assignments.
+pub(super) fn remember(
+    dir: &Path,
+    link: FolderLink,
+    target: Option<&Path>,
+) -> Result<(), CliError> {
+    link.write(dir, target).map_err(CliError::failed)
+}
 
+impl SyncedFolder<'_> {
     /// Describes the class for the new `assignment`, and creates the class if `applies` is set.
     pub(super) fn add_class(
         &self,

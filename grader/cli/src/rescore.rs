@@ -78,16 +78,12 @@ pub(super) fn run(args: &RescoreArgs, common: &Common) -> Result<Exit, CliError>
 
 /// Makes the synced folder `dir` remember the course and the rubrics that `common` selects.
 fn remember_for_new_classes(dir: &Path, common: &Common) -> Result<(), CliError> {
-    FolderLink::Course
-        .write(dir, common.course.as_deref())
-        .map_err(CliError::failed)?;
+    class_folder::remember(dir, FolderLink::Course, common.course.as_deref())?;
 
     // With `--assignment`, the rubrics are meant for that assignment alone.
     if common.assignment.is_none() {
         let rubrics = class_rubrics::choose(dir, common)?;
-        FolderLink::Rubrics
-            .write(dir, rubrics.as_deref())
-            .map_err(CliError::failed)?;
+        class_folder::remember(dir, FolderLink::Rubrics, rubrics.as_deref())?;
     }
     Ok(())
 }

@@ -227,8 +227,8 @@ fn create_folder(
 
     moulinette_moodle::write_address(dir, site)?;
     let folder = SyncedFolder { dir, site, course };
-    folder.remember(FolderLink::Course, common.course.as_deref())?;
-    folder.remember(FolderLink::Rubrics, common.rubrics.as_deref())?;
+    class_folder::remember(dir, FolderLink::Course, common.course.as_deref())?;
+    class_folder::remember(dir, FolderLink::Rubrics, common.rubrics.as_deref())?;
 
     for assignment in class_folder::list_new(dir, &rules) {
         let applies = true;
