@@ -3,7 +3,6 @@
 
 use ex05_protocol::{Script, Settings, Step, Term, steps::*};
 use judge::{PropertyRunner, Verdict};
-use proptest::prelude::*;
 
 use crate::judge::PAST_U8;
 use crate::judge::histories::{SHAPES, TICKS_GO_ON, histories};
@@ -14,43 +13,17 @@ use crate::judge::scenarios::{AGAIN, FIRST, LONG, NEXT, OTHER, SHORT, expired, m
 /// Checks `invariant` on the `fixed` scripts, and then on generated histories after which time
 /// passes.
 fn check(property: &mut PropertyRunner<Script>, invariant: &'static [Rule], fixed: Vec<Vec<Step>>) -> Verdict {
-    // Guards are not core operations, so unwritten guards must not cap the mark.
-    let has_guards = property.returns(&guard_calls());
-    let adapt = move |script| if has_guards { script } else { without_guards(script) };
-
     let verdict = property.tolerating_panics(&[refused_calls()], |property| {
-        let mut verdict = property.every(fixed.into_iter().map(adapt), obeys(invariant));
+        let mut verdict = property.every(fixed, obeys(invariant));
 
         property.epilogue(TICKS_GO_ON);
         for shape in &SHAPES {
-            let scripts = histories(shape).prop_map(adapt);
+            let scripts = histories(shape);
             verdict = verdict.and_then(|| property.cases(shape.cases).forall(scripts, obeys(invariant)));
         }
         verdict
     });
     require_grant(property, verdict)
-}
-
-/// Returns a script with each kind of call on guards that histories make.
-fn guard_calls() -> Vec<Step> {
-    vec![
-        FIRST.guard(LONG),
-        guard_token(FIRST.slot),
-        NEXT.guard(LONG),
-        AGAIN.guard(LONG),
-        FIRST.release(),
-        drop_guard(FIRST.slot),
-    ]
-}
-
-/// Replaces the guards of `script` by plain leases.
-fn without_guards(script: Vec<Step>) -> Vec<Step> {
-    let replace = |step| match step {
-        Step::guard { g, lock, client, term } => Some(try_acquire(g, lock, client, term)),
-        Step::guard_token { .. } | Step::drop_guard { .. } => None,
-        other => Some(other),
-    };
-    script.into_iter().filter_map(replace).collect()
 }
 
 /// R1, R3, R4, R6, R10: a lock is not granted to another client until its holder gives it up or its

@@ -342,6 +342,9 @@ fn describe_invariants(package: &Package) -> String {
         paragraphs.push(tr!("cap-invariants", cap = critical.cap));
         paragraphs.push(capping.join("\n"));
         paragraphs.push(tr!("cap-core", operations = operations));
+        if !package.exercise.side.is_empty() {
+            paragraphs.push(tr!("cap-side"));
+        }
     }
     if !others.is_empty() {
         paragraphs.push(tr!("uncapped-invariants"));

@@ -35,6 +35,7 @@ mod results;
 pub mod samples;
 pub mod seeds;
 mod selection;
+mod side_functions;
 mod starter;
 mod steps;
 mod study;
@@ -339,8 +340,8 @@ impl<'p> Plan<'p> {
             Err(invalid) => problems.extend(invalid),
         }
 
-        // Three cases come first: the reference, the starter (template), and the "core" case. The
-        // core case is the reference with `todo!()` in every function but the core operations.
+        // The reference and the starter (template) come first, and then the copies of the reference
+        // in which side functions are unwritten.
         let reference = reference_and_template::reference_case(course, package, rules);
         let has_reference = selection.matches(&reference.location);
         let mut cases = vec![reference];
@@ -348,9 +349,7 @@ impl<'p> Plan<'p> {
         {
             cases.push(template);
         }
-        if let Some(core) = cap::core_case(course, package) {
-            cases.push(core);
-        }
+        cases.extend(side_functions::cases(course, package));
         cases.retain(|case| selection.matches(&case.location));
 
         // Each mutant must be caught by its checks. A mutant may give a second case, which tests

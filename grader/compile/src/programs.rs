@@ -23,15 +23,17 @@ use super::rustc::{
 use super::scaffold::Parts;
 use super::suite::{self, Tests};
 use crate::rustc::is_test_data;
+use moulinette_course::rust::placeholders;
 use moulinette_course::suite::Suite;
 use moulinette_course::suite::listing::TargetKind;
 use moulinette_host::scheduler::Stage;
 use moulinette_host::workdir::Workdir;
-use moulinette_model::exercise::Module;
+use moulinette_model::exercise::{Exercise, Module};
 use moulinette_model::ids::CheckKind;
 use moulinette_model::run_results::RunResults;
 use moulinette_model::scope::Scope;
 use moulinette_model::verdict::Finding;
+use moulinette_submission::load::Sources;
 use moulinette_submission::policy::Admitted;
 
 /// The output of a build step, or the final results of a submission that the step rejected.
@@ -53,6 +55,8 @@ pub struct Programs {
     pub findings: Vec<Finding>,
     /// The paths of the Rust files that the student wrote, as panics name them.
     pub own_files: Arc<BTreeSet<String>>,
+    /// The functions whose whole body is a placeholder. Empty if the exercise has no side functions.
+    pub placeholders: Arc<BTreeSet<String>>,
     /// The compiler calls that have built the student's code, for the lints.
     pub compilations: Compilations,
 }
@@ -362,8 +366,17 @@ pub(super) fn build_checks(
         unavailable,
         findings,
         own_files: own_files(admitted),
+        placeholders: find_placeholders(&package.exercise, admitted.sources()),
         compilations,
     }))
+}
+
+/// Returns the value of [`Programs::placeholders`] for `sources`.
+pub fn find_placeholders(exercise: &Exercise, sources: &Sources) -> Arc<BTreeSet<String>> {
+    if exercise.side.is_empty() {
+        return Arc::default();
+    }
+    Arc::new(placeholders::find(&sources.files))
 }
 
 /// Returns a note for each signature that the student has changed in a way that can fool a test.

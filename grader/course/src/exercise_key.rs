@@ -10,9 +10,10 @@ const KEY_DIGITS: usize = 16;
 const UNUSED_FILES: [&str; 4] = [".md", "/mutants.toml", "/starters.lock", "/tests.lock"];
 
 /// The settings of exercise.toml that the exercise's digest leaves out. No verdict depends on these
-/// settings, except on `lint`, which the catalog adds to the cache key of the results.
-const PROSE_KEYS: [&str; 9] = [
+/// settings, except on `lint` and `side`, which the catalog adds to the cache key of the results.
+const PROSE_KEYS: [&str; 10] = [
     "lint",
+    "side",
     "completion",
     "title",
     "summary",

@@ -13,5 +13,6 @@ pub mod item_path;
 pub mod items;
 pub mod module_files;
 pub mod modules;
+pub mod placeholders;
 pub mod source_edit;
 pub mod tokens;

@@ -203,7 +203,7 @@ impl Replay {
 
         match record.verdict {
             Verdict::Passed | Verdict::Inconclusive => NoTest::NoFailure,
-            Verdict::NotCompiled => NoTest::MissingItem,
+            Verdict::NotCompiled | Verdict::Unwritten => NoTest::MissingItem,
             _ => NoTest::Unreliable,
         }
     }

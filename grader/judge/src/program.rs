@@ -18,7 +18,7 @@ use crate::subject::Subject;
 use crate::test_case::SELECT_CHECKS_RS;
 use crate::timeouts::Timeouts;
 use crate::timing::{Bench, InternalError, Settings};
-use crate::wire::{Budget, Event, Request, Status, Study, Survey};
+use crate::wire::{Budget, Event, Request, SideFunctions, Status, Study, Survey};
 
 mod check_result;
 mod error;
@@ -132,10 +132,13 @@ fn answer_request<L: Protocol>(
         Request::Check {
             launcher,
             checks: names,
+            side,
             seed,
             shrinks,
             timeouts,
         } => {
+            judge.side = side;
+
             // While a hang is shrunk, the timeouts are shortened according to the time that a
             // second copy of the reference takes.
             let timed_reference = Some(InProcess::new(reference));
@@ -151,9 +154,11 @@ fn answer_request<L: Protocol>(
             launcher,
             reference: reference_launcher,
             cases,
+            side,
             timeouts,
             detailed,
         } => {
+            judge.side = side;
             judge.replay(launcher, reference_launcher, cases, timeouts, detailed)?;
         }
         Request::Study { checks: names } => {
@@ -217,6 +222,7 @@ struct Judge<'a, L: Protocol> {
     reference: Driver<L>,
     source: Source,
     events: &'a mut Events,
+    side: SideFunctions,
     pending: Pending<L>,
 }
 
@@ -232,6 +238,7 @@ impl<'a, L: Protocol> Judge<'a, L> {
             reference,
             source,
             events,
+            side: SideFunctions::new(),
             pending: Pending::default(),
         }
     }
@@ -358,7 +365,8 @@ impl<'a, L: Protocol> Judge<'a, L> {
         let started = Instant::now();
 
         let mut runner = task.into_runner(name, &mut *submission, reference);
-        let raw_verdict = runner.run_check(check.run);
+        let side_functions = self.side.get(name).cloned().unwrap_or_default();
+        let raw_verdict = runner.run_without_unwritten(check.run, &side_functions);
         let (verdict, calls) = runner.finish_replay(raw_verdict);
         let runs = runner.runs();
 

@@ -24,10 +24,12 @@ pub mod shrink;
 mod shrinker;
 mod survey;
 mod tolerance;
+mod unwritten;
 mod verdict;
 
 use std::collections::HashMap;
 use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::rc::Rc;
 
 use proptest::test_runner::{Config, RngAlgorithm, TestRng, TestRunner};
 use runner::Protocol;
@@ -86,6 +88,8 @@ pub struct PropertyRunner<'a, L: Protocol> {
     has_skipped_race: bool,
     /// The faults for which a script is skipped.
     tolerance: tolerance::Tolerance,
+    /// The steps that are left out, because they call an unwritten side function.
+    omissions: Rc<unwritten::Omissions>,
     /// The steps that follow each generated or listed script.
     epilogue: Option<Epilogue<L::Step>>,
     replaying: Option<replaying::Replaying>,
@@ -120,12 +124,23 @@ impl<'a, L: Protocol> PropertyRunner<'a, L> {
             undecided: None,
             has_skipped_race: false,
             tolerance: tolerance::Tolerance::Nothing,
+            omissions: Rc::default(),
             epilogue: None,
             replaying: None,
             survey: None,
             study: None,
             confirmations: HashMap::new(),
         }
+    }
+
+    /// Forgets the settings and the progress of the check, so that the check can start again.
+    fn restart(&mut self) {
+        self.subject.reset_total_time();
+        self.cases = DEFAULT_CASES;
+        self.runs_per_script = 1;
+        self.parts_begun = 0;
+        self.undecided = None;
+        self.epilogue = None;
     }
 
     /// Sets whether failing scripts are shrunk.

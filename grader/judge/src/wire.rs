@@ -22,6 +22,8 @@ pub enum Request {
         launcher: Launcher,
         /// The checks, by name, in the order to run them.
         checks: Vec<String>,
+        /// The side functions of the checks.
+        side: SideFunctions,
         /// The seed of generated scripts.
         seed: u64,
         /// Whether to shrink failing scripts. This affects speed but not verdicts.
@@ -38,6 +40,8 @@ pub enum Request {
         reference: Option<Launcher>,
         /// The scripts to replay, each with the name of the check that it failed.
         cases: Vec<(String, StoredScript)>,
+        /// The side functions of the checks.
+        side: SideFunctions,
         /// The limits of one script.
         timeouts: Timeouts,
         /// Whether the replay is detailed. The judge then sends [`Event::Calls`], and derives a
@@ -68,6 +72,23 @@ pub enum Request {
         /// The limits of one request to a bench.
         timeouts: Timeouts,
     },
+}
+
+/// The side functions of each check, by the check's name.
+pub type SideFunctions = BTreeMap<String, Vec<SideFunction>>;
+
+/// A function of the exercise that a submission may leave unwritten, as one check sees it.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub struct SideFunction {
+    /// The name, as `Type::method` or `function`.
+    pub name: String,
+    /// The steps that call the function: `step`, `prefix*`, or `step:Variant` for the steps that have
+    /// this variant of an enum among their arguments.
+    pub steps: Vec<String>,
+    /// Whether the check cannot be decided without the function.
+    pub is_needed: bool,
+    /// Whether the function's whole body is a placeholder in the submission.
+    pub is_placeholder: bool,
 }
 
 /// One budget to measure.
@@ -282,6 +303,8 @@ pub enum Status {
     OutOfDisk,
     /// A required item is missing or does not compile.
     NotCompiled,
+    /// The check needs a side function that is unwritten.
+    Unwritten,
     /// A search gave up, or a measurement is impossible or too close to the limit.
     Inconclusive,
 }

@@ -118,6 +118,7 @@ fn replay_against(
         launcher: Launcher::new(launcher(""), None),
         reference: reference.map(|argv| Launcher::new(argv, None)),
         cases: vec![(name.to_owned(), StoredScript { part, steps })],
+        side: Default::default(),
         timeouts: TIMEOUTS,
         detailed: true,
     });
@@ -412,6 +413,7 @@ fn the_disk_limit_applies_to_each_script_and_the_files_are_removed() {
         checks: ["fills", "litters", "sums"].map(str::to_owned).into(),
         seed: 1,
         shrinks: true,
+        side: Default::default(),
         timeouts: Timeouts::default(),
     });
     std::fs::remove_dir(&folder).unwrap();
@@ -528,6 +530,7 @@ fn runs_and_size(shrinks: bool) -> (u32, usize) {
         checks: vec!["careless_sums".to_owned()],
         seed: 1,
         shrinks,
+        side: Default::default(),
         timeouts: TIMEOUTS,
     });
 

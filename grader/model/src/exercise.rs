@@ -8,9 +8,10 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::cargo_config::CargoConfig;
+use super::check::CheckInfo;
 use super::comparison::CaseSettings;
 use super::crates::GeneralCrate;
-use super::ids::{CheckId, ExerciseId};
+use super::ids::{CheckId, CheckKind, ExerciseId};
 use super::language::{Language, Text, unwrap_lines};
 use super::limits::Limits;
 use super::lint::Lint;
@@ -76,9 +77,12 @@ pub struct Exercise {
     /// Compiler lints without a penalty, because the required API triggers them.
     #[serde(default)]
     pub allowed_lints: Vec<String>,
-    /// The operations that critical checks call, as `Type::method` or `function`.
+    /// The operations without which no invariant can be observed, as `Type::method` or `function`.
     #[serde(default)]
     pub core: Vec<String>,
+    /// The other functions that hidden checks call, by name. A student may leave these unwritten.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub side: BTreeMap<String, SideFunction>,
     /// Resource limits per process.
     #[serde(default)]
     pub limits: ProcessLimits,
@@ -247,6 +251,13 @@ impl Module {
 }
 
 impl Exercise {
+    /// Returns whether the scripts of `check` leave out the side functions that are unwritten. The
+    /// checks of extensions are for finished work, and leave out nothing.
+    pub fn omits_unwritten_in(&self, check: &CheckInfo) -> bool {
+        let is_extension = self.has_extension_among(&check.requirements);
+        !self.side.is_empty() && check.id.kind() == CheckKind::Hidden && !is_extension
+    }
+
     /// Returns the settings for a library with the root file `entry` that this exercise depends on.
     #[must_use]
     pub fn for_dependency(&self, entry: &str) -> Self {
@@ -386,6 +397,32 @@ impl ProcessLimits {
             disk: usual.disk.max(2 * (self.disk_mib << 20)),
             ..usual
         }
+    }
+}
+
+/// A function outside `core`. If the function is unwritten, only the checks that need it are lost.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[schemars(deny_unknown_fields)]
+pub struct SideFunction {
+    /// The steps that call the function: `step`, `prefix*`, or `step:Variant` for the steps that have
+    /// this variant of an enum among their arguments.
+    pub steps: Vec<String>,
+    /// The IDs of the checks that need the function. The ID of a requirement stands for the hidden
+    /// checks that name this requirement first.
+    pub needed_by: Vec<String>,
+}
+
+impl SideFunction {
+    /// Returns whether `check` cannot be decided without this function.
+    pub fn is_needed_by(&self, check: &CheckInfo) -> bool {
+        self.needed_by.iter().any(|it| Self::selects(it, check))
+    }
+
+    /// Returns whether `entry`, an element of `needed_by`, stands for `check`.
+    pub fn selects(entry: &str, check: &CheckInfo) -> bool {
+        let is_hidden = check.id.kind() == CheckKind::Hidden;
+        let is_first = check.requirements.first().is_some_and(|id| id == entry);
+        (is_hidden && is_first) || check.id.to_string() == entry
     }
 }
 

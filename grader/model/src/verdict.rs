@@ -37,6 +37,8 @@ pub enum Verdict {
     Exhausted,
     /// The part of the submission that the check needs is missing or does not compile.
     NotCompiled,
+    /// The check needs a side function that is absent or a placeholder. The check does not cap.
+    Unwritten,
     /// The check was not run; the detail says why.
     NotRun,
     /// The grader could not decide. The mark is provisional: a range from failing to passing.
@@ -49,6 +51,17 @@ impl Verdict {
         self == Self::Passed
     }
 
+    /// Returns whether a check of an invariant that has this verdict counts against the invariant.
+    /// A side function that is unwritten does no harm.
+    pub fn may_show_harm(self) -> bool {
+        !matches!(self, Self::Passed | Self::Unwritten)
+    }
+
+    /// Returns whether the submission lacks code that the check needs.
+    pub fn lacks_code(self) -> bool {
+        matches!(self, Self::NotCompiled | Self::Unwritten)
+    }
+
     /// Returns the name of the verdict as files store it, such as `timed_out`.
     pub fn as_str(self) -> &'static str {
         match self {
@@ -58,6 +71,7 @@ impl Verdict {
             Self::Crashed => "crashed",
             Self::Exhausted => "exhausted",
             Self::NotCompiled => "not_compiled",
+            Self::Unwritten => "unwritten",
             Self::NotRun => "not_run",
             Self::Inconclusive => "inconclusive",
         }

@@ -186,7 +186,7 @@ impl<'c> Failure<'c> {
             others => tr!("and-more", names = self.first().id, count = others),
         };
         let title = tr!("failure-title", checks = checks, outcome = self.outcome());
-        if self.first().critical {
+        if self.first().critical && self.first().verdict != Verdict::Unwritten {
             tr!("critical", text = title)
         } else {
             title
@@ -208,6 +208,7 @@ impl<'c> Failure<'c> {
             (Verdict::Exhausted, Some(Resource::Disk)) => tr!("outcome-disk"),
             (Verdict::Exhausted, None) => tr!("outcome-resource"),
             (Verdict::NotCompiled, _) => tr!("outcome-not-compiled"),
+            (Verdict::Unwritten, _) => tr!("outcome-unwritten"),
             (Verdict::NotRun, _) => tr!("outcome-not-run"),
             (Verdict::Inconclusive, _) => tr!("outcome-inconclusive"),
         }

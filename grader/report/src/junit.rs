@@ -156,6 +156,7 @@ fn check_case(card: &Scorecard, exercise: &ExerciseScore, check: &CheckScore) ->
         | Verdict::TimedOut
         | Verdict::Exhausted
         | Verdict::NotCompiled
+        | Verdict::Unwritten
         | Verdict::NotRun => FAILED,
     };
     let lines = match exercise.state {

@@ -251,6 +251,7 @@ fn add_detail(rows: &mut Vec<Row>, verdict: Verdict, detail: &str) {
         Verdict::Crashed => tr!("expected-no-crash"),
         Verdict::Exhausted => tr!("expected-within-limits"),
         Verdict::NotCompiled => tr!("expected-compiles"),
+        Verdict::Unwritten => tr!("expected-written"),
         Verdict::Passed | Verdict::Failed | Verdict::NotRun | Verdict::Inconclusive => {
             return add(rows, Label::Remark, detail);
         }

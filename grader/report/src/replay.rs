@@ -30,7 +30,7 @@ pub(super) fn suggestion(
 ) -> Option<(String, String)> {
     let has_no_result = matches!(
         check.verdict,
-        Verdict::NotRun | Verdict::NotCompiled | Verdict::Inconclusive
+        Verdict::NotRun | Verdict::NotCompiled | Verdict::Unwritten | Verdict::Inconclusive
     );
     let has_passed = check.verdict.is_pass();
     // A lint runs no code, and its findings are already in the scorecard.

@@ -33,7 +33,13 @@ pub(crate) fn apply_needs(
         Some(needed) => needed.verdict,
         None => Verdict::NotRun,
     };
-    let needed = rubric.needed_by(&record.id);
+    let mut needed = rubric.needed_by(&record.id);
+    // An unwritten side function costs no budget merely because one of its checks is critical.
+    if !rubric.budget_needs().contains_key(&record.id) {
+        let is_critical = |id| rubric.critical().checks.contains(id);
+        needed.retain(|&id| !(is_critical(id) && verdict_of(id) == Verdict::Unwritten));
+    }
+
     let failed = needed
         .iter()
         .find(|id| !is_passed_or_undecided(verdict_of(id)));

@@ -72,7 +72,7 @@ pub(crate) fn list_waiting_checks(result: &ExerciseResult<'_>) -> BTreeSet<Check
         return result.checks.iter().map(|check| check.id.clone()).collect();
     };
     for record in records {
-        if record.verdict == Verdict::NotCompiled {
+        if record.verdict.lacks_code() {
             record.verdict = Verdict::Inconclusive;
         }
     }

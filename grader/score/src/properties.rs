@@ -13,13 +13,14 @@ use moulinette_model::rules::{CourseRules, LatePolicy};
 use moulinette_model::run_results::{CheckRecord, Measurement, RunResults};
 use moulinette_model::verdict::{Finding, FindingKind, Verdict};
 
-const VERDICTS: [Verdict; 8] = [
+const VERDICTS: [Verdict; 9] = [
     Verdict::Passed,
     Verdict::Failed,
     Verdict::TimedOut,
     Verdict::Crashed,
     Verdict::Exhausted,
     Verdict::NotCompiled,
+    Verdict::Unwritten,
     Verdict::NotRun,
     Verdict::Inconclusive,
 ];

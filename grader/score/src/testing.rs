@@ -110,6 +110,7 @@ pub fn subject(id: &str, criteria: Vec<Criterion>) -> Subject {
         cargo: Default::default(),
         requirements: vec![requirement],
         core: Vec::new(),
+        side: Default::default(),
         invariants: Vec::new(),
         budgets: Vec::new(),
         lints: Vec::new(),

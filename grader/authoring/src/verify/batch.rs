@@ -7,6 +7,7 @@ use std::sync::Arc;
 use tokio::sync::OnceCell;
 
 use super::metamutant::{self, Metamutant};
+use moulinette_compile::programs::find_placeholders;
 use moulinette_compile::rustc::Executable;
 use moulinette_course::catalog::Package;
 use moulinette_engine::grade::{Build, BuildMode, BuildStage, Grader};
@@ -185,7 +186,13 @@ impl<'a> Batch<'a> {
             env: metamutant::select([member.number]),
             ..self.grader.options.clone()
         };
-        let results = binary.build.run_checks(scope, &options).await?;
+        let mut build = Build {
+            context: binary.build.context.clone(),
+            programs: binary.build.programs.clone(),
+        };
+        build.programs.placeholders = find_placeholders(&self.package.exercise, member.sources);
+
+        let results = build.run_checks(scope, &options).await?;
         let RunResults::Graded { checks, .. } = results else {
             return Ok(None);
         };

@@ -2,13 +2,13 @@
 //! cap the points of work that violates an invariant.
 //!
 //! A harmless mistake must keep every invariant. A harmful mistake must violate an invariant, even
-//! if only the core operations are written. The rubric's choice of critical checks is free.
+//! if unrelated side functions are unwritten. The rubric's choice of critical checks is free.
 
 use super::case::VerifyCase;
 use super::mutants::{self, Mutant};
 use super::results::{self, Verdicts};
 use super::warnings::Warning;
-use super::{Problem, core_api, samples};
+use super::{Problem, core_api, samples, side_functions};
 use moulinette_compile::reference;
 use moulinette_course::Course;
 use moulinette_course::catalog::Package;
@@ -48,17 +48,18 @@ pub(super) fn problems(course: &Course, package: &Package, mutants: &[Mutant]) -
     problems
 }
 
-/// Returns a problem for each core operation in exercise.toml that neither the reference nor the
+/// Returns a problem for each core operation or side function that neither the reference nor the
 /// starter has.
 fn check_core_names(course: &Course, package: &Package) -> Vec<Problem> {
     let mut api = core_api::names(&reference::sources(course, package));
     api.extend(core_api::names(&starter(course, package)));
 
     let mut problems = Vec::new();
-    for name in &package.exercise.core {
+    let exercise = &package.exercise;
+    for name in exercise.core.iter().chain(exercise.side.keys()) {
         if !api.contains(name) {
             let message = format!(
-                "`core` lists `{name}`, which is not in the API; write `Type::method` or `function`"
+                "`core` or `[side]` lists `{name}`, which is not in the API; write `Type::method` or `function`"
             );
             problems.push(Problem::new(settings_path(package), message));
         }
@@ -84,22 +85,6 @@ pub(super) fn warn_of_unexplained_checks(package: &Package) -> Vec<Warning> {
     warnings
 }
 
-/// Returns a crate for `verify` to grade: the reference with `todo!()` in every function except the
-/// core operations, which must still keep all invariants. Returns `None` if the exercise has
-/// no core operations or no invariants.
-pub(super) fn core_case<'p>(course: &Course, package: &Package) -> Option<VerifyCase<'p>> {
-    let core = &package.exercise.core;
-    if core.is_empty() || package.invariant_checks().is_empty() {
-        return None;
-    }
-
-    let reference = reference::sources(course, package);
-    let only_core = core_api::stub_outside_core(&reference, &starter(course, package), core);
-    let location = format!("{}: core", settings_path(package));
-    let rule = "the checks of invariants must call only core operations";
-    Some(uncapped_case(package, location, only_core, rule))
-}
-
 /// Returns the cases that test the cap, which limits the points of work that fails a critical
 /// check. Here a *case* is a crate that `verify` grades, with its expected results.
 ///
@@ -107,13 +92,14 @@ pub(super) fn core_case<'p>(course: &Course, package: &Package) -> Option<Verify
 ///
 /// - `harmless`: the mistake must not trigger the cap. The mutant must keep all invariants.
 /// - `safety`: the mistake must trigger the cap. The mutant must violate an invariant, even if
-///   only its core operations are implemented and the other functions are `todo!()`.
+///   the side functions that neither the check nor the mistake needs are `todo!()`.
 pub(super) fn mutant_cases<'p>(
     course: &Course,
     package: &Package,
     mutants: &[Mutant],
 ) -> Vec<VerifyCase<'p>> {
-    let starter = starter(course, package);
+    let reference = reference::sources(course, package);
+    let side = side_functions::list(course, package);
     let core = &package.exercise.core;
     let has_invariants = !package.invariant_checks().is_empty();
 
@@ -130,9 +116,19 @@ pub(super) fn mutant_cases<'p>(
             let mut first_check = mutant.invariant_checks(package);
             first_check.truncate(1);
 
+            let mut written = core_api::changed_names(&reference, &mutant.sources);
+            written.extend(mutant.declared.needs.iter().cloned());
+            for check in &package.checks {
+                if first_check.contains(&check.id) {
+                    written.extend(side_functions::needs(package, check));
+                }
+            }
+
             cases.push(VerifyCase {
-                location: format!("{location} with `todo!()` outside the core operations"),
-                sources: core_api::stub_outside_core(&mutant.sources, &starter, core),
+                location: format!(
+                    "{location} with `todo!()` in the side functions outside its `needs`"
+                ),
+                sources: core_api::stub(&mutant.sources, &(&side - &written)),
                 ..mutant.case_failing_any(first_check)
             });
         }
@@ -165,12 +161,12 @@ fn uncapped_case<'p>(
     }
 }
 
-fn starter(course: &Course, package: &Package) -> Sources {
+pub(super) fn starter(course: &Course, package: &Package) -> Sources {
     let folder = format!("templates/{}/", package.exercise.id);
     samples::to_sources(course.texts(&folder), &package.suite.test_work)
 }
 
-fn settings_path(package: &Package) -> String {
+pub(super) fn settings_path(package: &Package) -> String {
     format!("exercises/{}/exercise.toml", package.exercise.id)
 }
 
@@ -202,7 +198,7 @@ mod tests {
             assert_eq!(problems(&course, package, &mutants), []);
 
             let mut cases = mutant_cases(&course, package, &mutants);
-            cases.push(core_case(&course, package).unwrap());
+            cases.extend(side_functions::cases(&course, package));
             Vec::from_iter(cases.into_iter().map(|case| case.scope))
         };
         let original = scopes(&package);

@@ -1,4 +1,4 @@
-//! Finds the functions of an exercise's API, and stubs those that are not core operations.
+//! Finds the functions of an exercise's API, and replaces their bodies by placeholders.
 
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -9,18 +9,10 @@ use moulinette_course::rust::items::{self, Item};
 use moulinette_course::rust::tokens::words;
 use moulinette_submission::load::Sources;
 
-/// Identifies the same function in the starter and in another implementation of the crate.
-#[derive(PartialEq, Eq, PartialOrd, Ord)]
-struct FunctionId {
-    /// The function's name, as `Type::method` or `function`.
-    name: String,
-    /// The implemented trait, which tells `Display::fmt` from `Debug::fmt`.
-    of_trait: Option<String>,
-}
-
 /// A public function, a method of a trait implementation or a provided method of a trait.
 struct Function {
-    id: FunctionId,
+    /// The function's name, as `Type::method` or `function`.
+    name: String,
     /// The byte range of the body, braces included.
     body: Range<usize>,
     returns_impl_trait: bool,
@@ -30,11 +22,11 @@ impl Function {
     /// Returns the source of a body that panics, to replace the function's body. `text` is the
     /// source file that contains the function.
     fn stub(&self, text: &str) -> String {
-        let todo = format!("todo!(\"`{}` is not a core operation\")", self.id.name);
+        let todo = format!("todo!(\"`{}` is unwritten\")", self.name);
         if self.returns_impl_trait {
             // Only the old body gives an `impl Trait` its type.
             let old_body = &text[self.body.clone()];
-            format!("{{ if true {{ {todo} }} {old_body} }}")
+            format!("{{ {todo}; {old_body} }}")
         } else {
             format!("{{ {todo} }}")
         }
@@ -46,30 +38,53 @@ pub(super) fn names(sources: &Sources) -> BTreeSet<String> {
     let mut names = BTreeSet::new();
     for text in sources.files.values() {
         for function in functions(text) {
-            names.insert(function.id.name);
+            names.insert(function.name);
         }
     }
     names
 }
 
-/// Returns a copy of `sources` in which only the core operations are solved. `core` has their
-/// names. Every other function that has a `todo!` in `starter` gets a body that panics.
-pub(super) fn stub_outside_core(sources: &Sources, starter: &Sources, core: &[String]) -> Sources {
-    let mut to_stub = BTreeSet::new();
-    for text in starter.files.values() {
-        for function in functions(text) {
-            let is_left_to_student = text[function.body].contains("todo!");
-            if is_left_to_student && !core.contains(&function.id.name) {
-                to_stub.insert(function.id);
+/// Returns the names of the API's functions whose bodies in `changed` are not those of `original`.
+pub(super) fn changed_names(original: &Sources, changed: &Sources) -> BTreeSet<String> {
+    let mut names = BTreeSet::new();
+    for (old_text, new_text) in original.files.values().zip(changed.files.values()) {
+        if old_text == new_text {
+            continue;
+        }
+
+        let old_functions = functions(old_text);
+        for new in functions(new_text) {
+            let is_same = |old: &Function| {
+                old.name == new.name && old_text[old.body.clone()] == new_text[new.body.clone()]
+            };
+            if !old_functions.iter().any(is_same) {
+                names.insert(new.name);
             }
         }
     }
+    names
+}
 
+/// Returns the names of the functions that have a `todo!` in `starter`.
+pub(super) fn left_to_student(starter: &Sources) -> BTreeSet<String> {
+    let mut names = BTreeSet::new();
+    for text in starter.files.values() {
+        for function in functions(text) {
+            if text[function.body].contains("todo!") {
+                names.insert(function.name);
+            }
+        }
+    }
+    names
+}
+
+/// Returns a copy of `sources` in which the functions with the `unwritten` names are placeholders.
+pub(super) fn stub(sources: &Sources, unwritten: &BTreeSet<String>) -> Sources {
     let mut stubbed = sources.clone();
     for text in stubbed.files.values_mut() {
         // From the end, so that an edit does not move the bodies that are still to come.
         for function in functions(text).into_iter().rev() {
-            if to_stub.contains(&function.id) {
+            if unwritten.contains(&function.name) {
                 let stub = function.stub(text);
                 text.replace_range(function.body, &stub);
             }
@@ -95,7 +110,7 @@ fn functions(text: &str) -> Vec<Function> {
         let signature = &text[item.keyword_start..body.start];
         let (_, output) = signature.split_once("->").unwrap_or_default();
         functions.push(Function {
-            id: FunctionId { name, of_trait },
+            name,
             body,
             returns_impl_trait: words(output).any(|word| word == "impl"),
         });
@@ -124,20 +139,18 @@ mod tests {
         let solution = "pub fn given() -> u8 { 1 }
             mod log { impl<T> Log<T> { pub fn push(&self) { 2; } pub fn len(&self) -> u8 { 3 }
                 pub fn iter(&self) -> impl Iterator { 4..5 } } }
-            impl Debug for Id { fn fmt(&self) { 6; } } impl Display for Id { fn fmt(&self) { 7; } }";
+            impl Display for Id { fn fmt(&self) { 7; } }";
 
-        let stubbed = stub_outside_core(
-            &sources(solution),
-            &sources(&starter),
-            &["Log::push".to_owned()],
-        );
+        let mut unwritten = left_to_student(&sources(&starter));
+        unwritten.remove("Log::push");
+        let stubbed = stub(&sources(solution), &unwritten);
 
-        let stub = |name: &str| format!("{{ todo!(\"`{name}` is not a core operation\") }}");
+        let stub = |name: &str| format!("{{ todo!(\"`{name}` is unwritten\") }}");
         let expected = solution
             .replace("{ 3 }", &stub("Log::len"))
             .replace(
                 "{ 4..5 }",
-                &format!("{{ if true {} {{ 4..5 }} }}", stub("Log::iter")),
+                "{ todo!(\"`Log::iter` is unwritten\"); { 4..5 } }",
             )
             .replace("{ 7; }", &stub("Id::fmt"));
         assert_eq!(stubbed.files["src/lib.rs"], expected);

@@ -44,6 +44,10 @@ pub struct Declaration {
     /// Whether the mistake does harm, so that the mutant must fail a check of an invariant.
     #[serde(default)]
     pub(super) safety: bool,
+    /// The side functions without which the harm does not show, apart from the functions that the
+    /// mutant changes or that its check needs.
+    #[serde(default)]
+    pub(super) needs: Vec<String>,
     /// Whether the mistake is minor, so that the mutant must pass the checks of all invariants.
     #[serde(default)]
     pub(super) harmless: bool,
@@ -273,7 +277,10 @@ fn check_caught_by_any(results: &RunResults, checks: &[CheckId], mistake: &str) 
 }
 
 fn may_pass(verdict: Verdict) -> bool {
-    verdict.is_pass() || verdict == Verdict::Inconclusive
+    matches!(
+        verdict,
+        Verdict::Passed | Verdict::Inconclusive | Verdict::Unwritten
+    )
 }
 
 /// The reason why no check ran on a mutant. Such a mutant is faulty, and does not count as caught.

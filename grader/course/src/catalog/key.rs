@@ -5,6 +5,7 @@ use crate::exercise_key::{exercise_key, shorten};
 use crate::starters::published_starters;
 use crate::suite::Suite;
 use crate::{Course, cases, hash_file};
+use moulinette_model::check::CheckInfo;
 use moulinette_model::exercise::Exercise;
 use moulinette_model::ids::{CheckId, ExerciseId};
 use moulinette_model::lint::Tool;
@@ -19,6 +20,22 @@ pub(super) fn package_key(course: &Course, exercise: &ExerciseId, suite: &Suite)
         tests += &course.digest(&[&cases::folder(exercise)]).to_hex();
     }
     shorten(blake3::hash(format!("{files} {tests}").as_bytes()))
+}
+
+/// Extends the cache key `key` of an exercise with its side functions, and with the `checks` that
+/// leave those functions out. Returns `key` unchanged if the exercise has no side functions.
+pub(super) fn side_key(key: String, exercise: &Exercise, checks: &[CheckInfo]) -> String {
+    if exercise.side.is_empty() {
+        return key;
+    }
+
+    let omitting = checks.iter().filter(|it| exercise.omits_unwritten_in(it));
+    let ids = Vec::from_iter(omitting.map(|check| &check.id));
+    let declared = serde_json::to_vec(&(&exercise.side, ids)).unwrap_or_default();
+
+    let mut hasher = blake3::Hasher::new();
+    hash_file(&mut hasher, &key, &declared);
+    shorten(hasher.finalize())
 }
 
 /// Extends the cache key `key` of an exercise with everything that the results of lints depend on:

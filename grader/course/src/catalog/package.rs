@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use super::Invalid;
 use super::inputs::{required_text, to_diagnostics, workspace_crates};
-use super::key::{lint_key, package_key, subset_key};
+use super::key::{lint_key, package_key, side_key, subset_key};
 use crate::checks::discovery;
 use crate::config::crates::general_for;
 use crate::config::lint_tools;
@@ -187,7 +187,10 @@ impl Package {
         };
         let key = match published {
             Some(published) => published.key.clone(),
-            None => lint_key(package_key(course, id, &suite), course, &exercise),
+            None => {
+                let key = lint_key(package_key(course, id, &suite), course, &exercise);
+                side_key(key, &exercise, &checks)
+            }
         };
 
         let (rubric, rubric_digest) = read_rubric(course, &exercise, &checks, rules)?;

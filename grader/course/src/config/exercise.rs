@@ -57,6 +57,7 @@ pub fn exercise(
         validate_cargo(&exercise.cargo, source);
         validate_requirements(&exercise.requirements, source);
         validate_invariants(&exercise, source);
+        validate_side_functions(&exercise, source);
         validate_budgets(&exercise, source);
         lints::validate(&exercise.lints, &exercise.requirements, source);
         Some(exercise)
@@ -182,7 +183,7 @@ fn validate_requirements(requirements: &[Requirement], source: &mut Source<'_>) 
 /// list.
 ///
 /// An invariant is a safety condition with the checks that test it, and `core` lists the functions
-/// of the submission that those checks may call. The catalog later verifies that the checks exist.
+/// that those checks cannot do without. The catalog later verifies that the checks exist.
 fn validate_invariants(exercise: &Exercise, source: &mut Source<'_>) {
     let invariants = &exercise.invariants;
     source.require_unique("core.*", &exercise.core);
@@ -212,6 +213,29 @@ fn validate_invariants(exercise: &Exercise, source: &mut Source<'_>) {
                 &format!("{path}.checks"),
                 "the invariant has no check",
                 "list the checks that test it",
+            );
+        }
+    }
+}
+
+/// Validates the table `[side]`. The catalog later verifies that the checks exist.
+fn validate_side_functions(exercise: &Exercise, source: &mut Source<'_>) {
+    for (name, function) in &exercise.side {
+        let path = format!("side.{name}");
+        if exercise.core.contains(name) {
+            let message = format!("`{name}` is also a core operation");
+            source.report(
+                &path,
+                message,
+                "remove the function from `core` or from `[side]`",
+            );
+        }
+        if function.needed_by.is_empty() {
+            let message = format!("no check needs `{name}`");
+            source.report(
+                &path,
+                message,
+                "list the function's requirement or checks in `needed_by`",
             );
         }
     }

@@ -5,6 +5,7 @@ use std::ffi::OsString;
 use std::path::Path;
 
 use judge::Timeouts;
+use judge::wire::SideFunctions;
 use sandbox::{Job, Launcher, Limits, Network, Profile, Sandbox, SandboxError};
 
 use super::check_run::Conditions;
@@ -21,6 +22,8 @@ pub struct Checking<'a> {
     pub program: &'a Program,
     /// The paths of the Rust files that the student wrote.
     pub own_files: &'a BTreeSet<String>,
+    /// The side functions of the checks, which the submission may have left unwritten.
+    pub side: &'a SideFunctions,
     /// The exercise's kit, which has the judge.
     pub kit: &'a ExerciseKit,
     /// The sandbox for untrusted processes.

@@ -1,6 +1,8 @@
 //! Runs public or hidden checks as one job of the scheduler, and repeats those that the host may
 //! have disturbed.
 
+use judge::wire::{SideFunction, SideFunctions};
+
 use super::check_run::CheckRun;
 use super::checks::Checking;
 use super::public::Testing;
@@ -80,6 +82,29 @@ impl CheckJob<'_> {
         })
     }
 
+    /// Describes the exercise's side functions for each of the hidden checks `ids`.
+    fn list_side_functions(&self, ids: &[CheckId]) -> SideFunctions {
+        let package = &self.context.package;
+
+        let mut by_check = SideFunctions::new();
+        for check in &package.checks {
+            if !ids.contains(&check.id) || !package.exercise.omits_unwritten_in(check) {
+                continue;
+            }
+
+            let functions = by_check.entry(check.id.name().to_owned()).or_default();
+            for (name, function) in &package.exercise.side {
+                functions.push(SideFunction {
+                    name: name.clone(),
+                    steps: function.steps.clone(),
+                    is_needed: function.is_needed_by(check),
+                    is_placeholder: self.programs.placeholders.contains(name),
+                });
+            }
+        }
+        by_check
+    }
+
     /// Calls `run` for the hidden checks `ids`, and returns the final result of each check. `run`
     /// gets a `Checking`, which holds the submission's runner and the settings for running it.
     ///
@@ -103,6 +128,7 @@ impl CheckJob<'_> {
             let checking = Checking {
                 program: &runner.program,
                 own_files: &programs.own_files,
+                side: &self.list_side_functions(ids),
                 kit: &context.kit,
                 sandbox: context.sandbox(),
                 scratch: &workdir.scratch("run")?,

@@ -194,6 +194,7 @@ pub(super) fn verdict(verdict: wire::Status) -> (Verdict, Option<Resource>) {
         wire::Status::OutOfMemory => (Verdict::Exhausted, Some(Resource::Memory)),
         wire::Status::OutOfDisk => (Verdict::Exhausted, Some(Resource::Disk)),
         wire::Status::NotCompiled => (Verdict::NotCompiled, None),
+        wire::Status::Unwritten => (Verdict::Unwritten, None),
         wire::Status::Inconclusive => (Verdict::Inconclusive, None),
     }
 }

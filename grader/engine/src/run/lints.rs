@@ -59,7 +59,7 @@ pub async fn run(
 /// Gives all `lints` the verdict `NotCompiled` if none of `others`, the results of the exercise's
 /// other checks, has compiled. The submission then lacks everything that the exercise asks for.
 pub(crate) fn require_compiled(lints: &mut [CheckRecord], others: &[CheckRecord]) {
-    let is_compiled = |other: &CheckRecord| other.verdict != Verdict::NotCompiled;
+    let is_compiled = |other: &CheckRecord| !other.verdict.lacks_code();
     if others.is_empty() || others.iter().any(is_compiled) {
         return;
     }

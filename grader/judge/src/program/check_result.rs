@@ -34,6 +34,7 @@ impl CheckResult {
             }
             Verdict::OutOfDisk(message) => Self::with_message(Status::OutOfDisk, &message),
             Verdict::NotCompiled(message) => Self::with_message(Status::NotCompiled, &message),
+            Verdict::Unwritten(message) => Self::with_message(Status::Unwritten, &message),
             Verdict::Inconclusive(message) => Self::with_message(Status::Inconclusive, &message),
             Verdict::Error(message) => {
                 return Err(JudgeError::FaultyCheck {

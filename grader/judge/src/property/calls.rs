@@ -76,6 +76,10 @@ impl<L: Protocol> PropertyRunner<'_, L> {
             let draw = || self.draw_valid(&mut valid);
             let mut scripts: Vec<_> = std::iter::from_fn(draw).take(wanted).collect();
 
+            if let Some(verdict) = self.omissions.unmet_need() {
+                return verdict;
+            }
+
             let to_steps = |script: &Vec<Call>| signatures.to_steps(script);
             let batch: Vec<_> = scripts.iter().map(to_steps).collect();
             match self.run_batch(&batch, property) {
@@ -134,7 +138,18 @@ impl<L: Protocol> PropertyRunner<'_, L> {
             };
 
             let steps = signatures.to_steps(&script);
-            script.truncate(self.count_valid_steps(&steps, valid.skips_panics));
+            let is_kept = Vec::from_iter(steps.iter().map(|step| self.omissions.keep::<L>(step)));
+            // The first call is the constructor, without which no operation can run.
+            if is_kept.first() == Some(&false) {
+                return None;
+            }
+            let mut decisions = is_kept.iter();
+            script.retain(|_| decisions.next() == Some(&true));
+
+            // An operation may have relied on a call that was left out.
+            let skips_panics = valid.skips_panics || self.omissions.has_omitted();
+            let steps = self.omissions.shorten::<L>(steps);
+            script.truncate(self.count_valid_steps(&steps, skips_panics));
             if !script.is_empty() {
                 valid.has_any = true;
                 return Some(script);

@@ -46,6 +46,9 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         found_after: u32,
         property: Property<'_, L>,
     ) -> Verdict {
+        self.omissions
+            .record_fault::<L>(&failure.script, &failure.fault);
+
         // Some faults, such as an error in the check itself, have no counterexample.
         if let Some(verdict) = verdict_without_script(&failure.fault) {
             return verdict;
@@ -241,7 +244,7 @@ impl Fault {
 /// other fault.
 fn verdict_without_script(fault: &Fault) -> Option<Verdict> {
     match fault {
-        Fault::Missing(message) => Some(Verdict::NotCompiled(message.clone())),
+        Fault::Missing { message, .. } => Some(Verdict::NotCompiled(message.clone())),
         Fault::Internal(message) => Some(Verdict::Error(message.clone())),
         // The script at which time ran out varies between runs.
         Fault::Ended {

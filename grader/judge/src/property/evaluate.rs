@@ -46,6 +46,11 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         script: &[L::Step],
         property: Property<'_, L>,
     ) -> Option<Failure<L>> {
+        // Shrinking may change an argument so that the step calls an unwritten function.
+        if !script.iter().all(|step| self.omissions.can_run::<L>(step)) {
+            return None;
+        }
+
         for _ in 0..self.runs_per_script {
             self.runs += 1;
             let transcript = self.subject.run(script);
@@ -94,6 +99,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
                 if transcript.real_time == real_time::Outcome::Stalled && !transcript.gave_up {
                     self.record_undecided(STALLED);
                 }
+                self.omissions.record_pass::<L>(&transcript);
                 return None;
             }
             Outcome::Violated(violation) => {
@@ -184,7 +190,10 @@ pub(super) fn find_unfinished_step<R>(
                 let message = panic.message.clone();
                 return Some(Fault::Panicked { step, message });
             }
-            Answer::Unavailable(message) => return Some(Fault::Missing(message.clone())),
+            Answer::Unavailable(message) => {
+                let message = message.clone();
+                return Some(Fault::Missing { step, message });
+            }
         }
     }
 

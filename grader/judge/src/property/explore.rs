@@ -199,11 +199,24 @@ impl<L: Protocol> PropertyRunner<'_, L> {
     /// prefix.
     pub fn explore(
         &mut self,
-        search: Search<L::Step>,
+        mut search: Search<L::Step>,
         expand: impl Fn(&Case<'_, L>) -> State<L::Step>,
         property: impl Fn(&Case<'_, L>) -> Result<(), Violation>,
     ) -> Verdict {
         let cases = search.scripts;
+
+        let omissions = self.omissions.clone();
+        let omit_unwritten = |lists: &mut Vec<Vec<L::Step>>| {
+            for steps in lists {
+                steps.retain(|step| omissions.keep::<L>(step));
+            }
+        };
+        omit_unwritten(&mut search.prefixes);
+        let expand = |case: &Case<'_, L>| {
+            let mut state = expand(case);
+            omit_unwritten(&mut state.moves);
+            state
+        };
 
         // The frontier holds the scripts of the current depth, and collects those of the next
         // depth.

@@ -22,8 +22,8 @@ pub(super) enum Fault {
         step: usize,
         termination: Termination,
     },
-    /// A step does not compile with the submission. Contains the compiler's message.
-    Missing(String),
+    /// A step does not compile with the submission. `message` is the compiler's.
+    Missing { step: usize, message: String },
     /// The check itself is faulty.
     Internal(String),
 }
@@ -41,7 +41,7 @@ impl Fault {
     pub(super) fn unfinished_step(&self) -> Option<usize> {
         match self {
             Self::Panicked { step, .. } | Self::Ended { step, .. } => Some(*step),
-            Self::Violation(_) | Self::Missing(_) | Self::Internal(_) => None,
+            Self::Violation(_) | Self::Missing { .. } | Self::Internal(_) => None,
         }
     }
 
@@ -109,7 +109,7 @@ impl<L: Protocol> Failure<L> {
                 (Termination::Hung(hang), Some(call)) => describe_hang(*hang, &call.to_string()),
                 _ => termination.to_string(),
             },
-            Fault::Missing(message) | Fault::Internal(message) => message.clone(),
+            Fault::Missing { message, .. } | Fault::Internal(message) => message.clone(),
         }
     }
 

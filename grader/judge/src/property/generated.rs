@@ -69,8 +69,11 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         property: Property<'_, L>,
     ) -> Verdict {
         let epilogue = self.epilogue;
-        let draw =
-            |random: &mut TestRunner| complete((scripts.draw)(random), scripts.suffix, epilogue);
+        let omissions = self.omissions.clone();
+        let suffix = &omissions.shorten::<L>(scripts.suffix.to_vec());
+        let draw = |random: &mut TestRunner| {
+            omissions.shorten::<L>(complete((scripts.draw)(random), suffix, epilogue))
+        };
 
         let mut random = self.random();
         if self.is_surveyed() {
@@ -90,7 +93,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
             for _ in 0..DOMAIN_SAMPLES {
                 // The suffix is never simplified, so its arguments are no examples.
                 let mut script = draw(&mut random);
-                script.truncate(script.len() - scripts.suffix.len());
+                script.truncate(script.len() - suffix.len());
                 samples.push(script);
             }
             samples
@@ -98,7 +101,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
 
         let origin = Origin {
             cases: self.cases,
-            suffix: scripts.suffix,
+            suffix,
             samples: &samples,
         };
         self.search(&mut || Some(draw(&mut random)), &origin, property)

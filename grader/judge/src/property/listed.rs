@@ -75,7 +75,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         for script in listed.scripts {
             let script = complete(script, &[], epilogue);
             self.record_steps(&script, StepUse::Fixed);
-            scripts.push(script);
+            scripts.push(self.omissions.shorten::<L>(script));
         }
 
         if self.is_surveyed() {

@@ -59,6 +59,8 @@ impl<L: Protocol> PropertyRunner<'_, L> {
     /// property.require_progress(verdict, progress)
     /// ```
     pub fn require_progress(&mut self, verdict: Verdict, progress: Progress<'_, L>) -> Verdict {
-        verdict.and_then(|| self.every(shrink::never([progress.script]), progress.property))
+        let script = shrink::never([progress.script]);
+        verdict
+            .and_then(|| self.require_observation(|runner| runner.every(script, progress.property)))
     }
 }

@@ -80,10 +80,32 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         }
 
         match self.begin_part() {
-            Part::Search => self.search_races(scripts, None, oracle),
+            Part::Search => self.search_written_races(scripts, oracle),
             Part::Replay(script) => self.replay_race(script, oracle),
             Part::Skip => Verdict::Passed,
             Part::Stale => stale_verdict(),
+        }
+    }
+
+    /// Checks `scripts` without the steps of unwritten functions. A script that loses its race step
+    /// is skipped.
+    fn search_written_races(
+        &mut self,
+        scripts: Vec<Vec<L::Step>>,
+        oracle: &Oracle<'_, L>,
+    ) -> Verdict {
+        let mut races = Vec::new();
+        for script in scripts {
+            let length = script.len();
+            let script = self.omissions.shorten::<L>(script);
+            if script.len() == length || schedule_of::<L>(&script).is_some() {
+                races.push(script);
+            }
+        }
+
+        match self.omissions.unmet_need() {
+            Some(verdict) => verdict,
+            None => self.search_races(races, None, oracle),
         }
     }
 

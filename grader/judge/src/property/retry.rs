@@ -39,6 +39,11 @@ impl<L: Protocol> PropertyRunner<'_, L> {
 
     fn run_attempts(&mut self, attempts: &[Vec<L::Step>], property: Property<'_, L>) -> Verdict {
         for (index, script) in attempts.iter().enumerate() {
+            let script = &self.omissions.shorten::<L>(script.clone());
+            if let Some(verdict) = self.omissions.unmet_need() {
+                return verdict;
+            }
+
             // The attempts that the host has spoilt must not use up the check's time.
             self.subject.reset_total_time();
             let Some(failure) = self.run_until_failure(script, property) else {

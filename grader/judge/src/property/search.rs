@@ -72,6 +72,9 @@ impl<L: Protocol> PropertyRunner<'_, L> {
                 let Some(script) = next() else { break };
                 batch.extend(repeat_n(script, runs_per_script));
             }
+            if let Some(verdict) = self.omissions.unmet_need() {
+                return verdict;
+            }
             if batch.is_empty() {
                 break;
             }
@@ -111,6 +114,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
 
                 if let Some(failure) = self.find_failure(&batch[index], transcript, property)
                     && !self.tolerance.covers(&failure.fault)
+                    && !self.is_caused_by_omission(&failure, property)
                 {
                     return BatchOutcome::Failed { index, failure };
                 }

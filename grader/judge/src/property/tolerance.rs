@@ -26,8 +26,6 @@ pub const BURST: u16 = 11_000;
 pub(super) enum Tolerance {
     Nothing,
     Panics,
-    /// A script is skipped if it ends in a panic or in a step that does not compile.
-    PanicsAndMissingItems,
     /// A script is skipped if it reaches any limit of its runner.
     Limits,
     /// A script is skipped if it reaches any limit or deadlocks.
@@ -38,7 +36,6 @@ impl Tolerance {
     /// Returns whether a script that ends in `fault` is skipped.
     pub(super) fn covers(self, fault: &Fault) -> bool {
         let is_panic = matches!(fault, Fault::Panicked { .. });
-        let is_missing = matches!(fault, Fault::Missing(_));
         let is_deadlock = fault.termination() == Some(Termination::Hung(Hang::Deadlock));
         let is_limit = match fault {
             Fault::Ended { termination, .. } => termination.is_limit(),
@@ -50,7 +47,6 @@ impl Tolerance {
         match self {
             Self::Nothing => false,
             Self::Panics => is_panic,
-            Self::PanicsAndMissingItems => is_panic || is_missing,
             Self::Limits => is_limit,
             Self::LimitsAndDeadlocks => is_limit || is_deadlock,
         }
@@ -113,22 +109,22 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         }
     }
 
-    /// Like [`Self::every`], but skips the scripts that panic or do not compile, and shrinks none.
+    /// Like [`Self::every`], but skips the scripts that panic, and shrinks none.
     ///
-    /// Use this for scripts with extreme arguments or calls outside the core operations. A wrong
-    /// result or a hang still fails.
+    /// Use this for scripts with extreme arguments. A wrong result or a hang still fails.
     pub fn every_unless_panic(
         &mut self,
         scripts: impl IntoIterator<Item = Vec<L::Step>>,
         property: impl Fn(&Case<'_, L>) -> Result<(), Violation>,
     ) -> Verdict {
-        self.with_tolerance(Tolerance::PanicsAndMissingItems, |runner| {
+        self.with_tolerance(Tolerance::Panics, |runner| {
             runner.every(shrink::never(scripts), property)
         })
     }
 
-    /// Returns whether every step of `script` compiles and returns on the submission. A check can
-    /// use the answer to leave unusable calls out of its scripts, and still judge the other calls.
+    /// Returns whether every step of `script` returns on the submission. A check can use the answer
+    /// to leave out the calls that must be refused, if they panic, and still judge the other calls.
+    /// The steps of unwritten side functions do not run.
     pub fn returns(&mut self, script: &[L::Step]) -> bool {
         self.probe(script).is_none()
     }
@@ -142,8 +138,12 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         self.record_steps(script, StepUse::Fixed);
         self.runs += 1;
         self.subject.restore_limits();
-        let transcript = self.subject.run(script);
-        find_unfinished_step(&transcript, script.len())
+
+        let script = self.omissions.shorten::<L>(script.to_vec());
+        let transcript = self.subject.run(&script);
+        let fault = find_unfinished_step(&transcript, script.len())?;
+        self.omissions.record_fault::<L>(&script, &fault);
+        Some(fault)
     }
 
     /// Checks `property` on a burst, which is an unusually large script, and ignores the faults in

@@ -22,6 +22,8 @@ pub enum Verdict {
     OutOfDisk(String),
     /// A required item is missing. Contains the compiler's message.
     NotCompiled(String),
+    /// The check needs a side function that is unwritten. Contains the reason.
+    Unwritten(String),
     /// The check could neither confirm nor refute the property. Contains the reason.
     Inconclusive(String),
     /// The check itself is faulty, so the judge fails and there is no mark. Contains the reason.

@@ -25,6 +25,7 @@ pub fn request(launcher: Vec<String>, checks: &[&str]) -> Request {
         checks: checks.iter().map(ToString::to_string).collect(),
         seed: 1,
         shrinks: true,
+        side: Default::default(),
         timeouts: TIMEOUTS,
     }
 }

@@ -100,7 +100,7 @@ pub(super) fn conclusive_checks(exercise: &ExerciseScore) -> impl Iterator<Item 
         .iter()
         .filter(move |check| match check.verdict {
             Verdict::Inconclusive => false,
-            Verdict::NotCompiled if awaits_completion => false,
+            Verdict::NotCompiled | Verdict::Unwritten if awaits_completion => false,
             _ => is_graded,
         })
 }
@@ -154,6 +154,7 @@ impl ExerciseStats {
             let is_written = passed
                 || (is_started
                     && check.verdict != Verdict::NotRun
+                    && check.verdict != Verdict::Unwritten
                     && !Failure::from_check(check).is_todo());
             if is_written {
                 self.checks[position]

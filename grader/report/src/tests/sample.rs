@@ -161,6 +161,7 @@ fn exercise(exercise: &str, title: &str) -> Exercise {
             requirement("R4", "`merge` coûte un temps linéaire.", &["5.4.4.k"]),
         ],
         core: Vec::new(),
+        side: Default::default(),
         invariants: Vec::new(),
         budgets: Vec::new(),
         lints: Vec::new(),

@@ -6,7 +6,7 @@ use crate::config::lint_tools;
 use crate::diagnostic::Diagnostic;
 use crate::{Course, checks, config};
 use moulinette_model::check::CheckInfo;
-use moulinette_model::exercise::Exercise;
+use moulinette_model::exercise::{Exercise, SideFunction};
 use moulinette_model::ids::{CheckId, CheckKind, ExerciseId};
 
 /// Returns all checks of an exercise, in this order: the `public` checks, the hidden checks, the
@@ -34,6 +34,7 @@ pub(super) fn list_checks(
 
     mark_api_requirements(exercise, &mut checks);
     link_invariants(course, exercise, &mut checks)?;
+    require_known_needs(course, exercise, &checks)?;
     Ok(checks)
 }
 
@@ -95,6 +96,36 @@ fn read_hidden_checks(course: &Course, id: &ExerciseId) -> Result<Vec<CheckInfo>
         checks.push(CheckInfo::new(id, header.requirements, header.summary));
     }
     Ok(checks)
+}
+
+/// Fails if an element of a side function's `needed_by` stands for none of the `checks`.
+fn require_known_needs(
+    course: &Course,
+    exercise: &Exercise,
+    checks: &[CheckInfo],
+) -> Result<(), Vec<Diagnostic>> {
+    let file = course.label(&format!("exercises/{}/exercise.toml", exercise.id));
+
+    let mut problems = Vec::new();
+    for (name, function) in &exercise.side {
+        for entry in &function.needed_by {
+            if !checks
+                .iter()
+                .any(|check| SideFunction::selects(entry, check))
+            {
+                let message = format!("`{name}` is needed by `{entry}`, which selects no check");
+                let remedy =
+                    "write the ID of a check, or a requirement that a hidden check names first";
+                problems.push(Diagnostic::about(&file, message, remedy));
+            }
+        }
+    }
+
+    if problems.is_empty() {
+        Ok(())
+    } else {
+        Err(problems)
+    }
 }
 
 /// Records in each check the IDs of the invariants that list the check. Fails if an invariant lists

@@ -235,7 +235,10 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         let log = log_of::<L>(&transcript);
 
         let property: Property<'_, L> = &|case| race.check(schedule, case);
+        // An `Atomic` oracle records the runs that it sees, so it must not see the reference's.
+        let can_ask_reference = matches!(race.oracle, Oracle::Invariant(_)) && log.is_some();
         if let Some(failure) = self.find_failure(script, transcript, property)
+            && !(can_ask_reference && self.is_caused_by_omission(&failure, property))
             && self.confirm(race, schedule, &failure)?
         {
             return Err(Box::new(self.report_race(race, schedule, failure)));

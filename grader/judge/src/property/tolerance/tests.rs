@@ -175,12 +175,12 @@ fn a_panic_is_no_progress() {
 }
 
 #[test]
-fn every_unless_panic_skips_panics_and_missing_items() {
+fn every_unless_panic_skips_only_panics() {
     let passed = passing(|runner, number| {
         runner.every_unless_panic(scripts(&[PANICS, number]), matches_reference)
     });
 
-    assert_eq!(passed, [RIGHT, PANICS, MISSING, OUT_OF_THREADS]);
+    assert_eq!(passed, [RIGHT, PANICS, OUT_OF_THREADS]);
 }
 
 #[test]
