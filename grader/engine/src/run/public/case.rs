@@ -92,8 +92,14 @@ impl Testing<'_> {
             let stderr = self.standard_error(outcome);
             let difference =
                 self.find_difference(case, acceptor.as_ref(), outcome, &stderr, workdir)?;
-            let failure =
-                comparison::find_failure(case, status, difference, &stderr, self.own_files);
+            let failure = comparison::find_failure(
+                case,
+                status,
+                difference,
+                &stderr,
+                self.own_files,
+                self.tests.admitted.sources(),
+            );
 
             let Some(failure) = failure.or_else(|| self.explain_missing_answer(case, outcome))
             else {

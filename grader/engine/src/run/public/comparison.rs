@@ -3,13 +3,14 @@
 
 use runner::panics::is_consequence;
 
-use super::execution::is_placeholder;
+use super::execution::{is_own_message, is_placeholder};
 use super::output::Difference;
 use super::printed::clip;
 use crate::run::reasons::{self, OwnFiles};
 use moulinette_course::cases::{Case, Status};
 use moulinette_model::locale::msg;
 use moulinette_model::reason::Reason;
+use moulinette_submission::load::Sources;
 
 /// The exit status of a Rust program that panics.
 pub(super) const PANIC_STATUS: i32 = 101;
@@ -23,6 +24,7 @@ pub(super) fn find_failure(
     difference: Option<Difference>,
     stderr: &str,
     own_files: &OwnFiles,
+    sources: &Sources,
 ) -> Option<Difference> {
     let is_status_right = case.status.is_some_and(|expected| expected.accepts(status));
 
@@ -35,7 +37,7 @@ pub(super) fn find_failure(
     // `todo!()`. Without that exception, an unwritten program would pass every case that expects an
     // error.
     let (detail, reason) = if let Some((message, place)) = panic
-        && (!is_status_right || is_placeholder(message))
+        && (!is_status_right || (is_placeholder(message) && !is_own_message(place, sources)))
     {
         // After `handle.join().unwrap()`, the cause is the panic of the other thread.
         let (message, place) = if is_consequence(message) {

@@ -6,11 +6,14 @@ use nix::libc::SIGABRT;
 use sandbox::{Clock, Outcome, Resource, Termination};
 
 use crate::run::checks::record;
+use crate::run::reasons::parse_place;
 use moulinette_compile::child_limits;
 use moulinette_compile::harness::{Reply, THREAD_NOTICE, TestResult};
+use moulinette_course::rust::tokens::words;
 use moulinette_model::ids::CheckId;
 use moulinette_model::run_results::CheckRecord;
 use moulinette_model::verdict::Verdict;
+use moulinette_submission::load::Sources;
 
 const MAX_DETAIL_CHARS: usize = 2000;
 
@@ -48,6 +51,8 @@ pub struct Execution {
     reply: Option<Reply>,
     pub(super) hang: Option<Hang>,
     pub(super) disk: DiskUse,
+    /// Whether the student wrote the message of the test's panic.
+    has_own_message: bool,
 }
 
 impl Execution {
@@ -76,6 +81,7 @@ impl Execution {
             reply,
             hang,
             disk: DiskUse::Within,
+            has_own_message: false,
         }
     }
 
@@ -92,7 +98,14 @@ impl Execution {
             reply: None,
             hang: None,
             disk: DiskUse::Exceeded(excess),
+            has_own_message: false,
         }
+    }
+
+    /// Looks up the place of the test's panic in the student's `sources`.
+    pub(super) fn locate_panic(&mut self, sources: &Sources) {
+        let reply = self.reply.as_ref();
+        self.has_own_message = reply.is_some_and(|reply| is_own_message(&reply.place, sources));
     }
 
     /// Returns the result of the check `id` that this process ran. `subject` is the phrase by which
@@ -182,10 +195,12 @@ impl Execution {
             None => &reply.message,
         };
 
+        let has_reached_placeholder = is_placeholder(message) && !self.has_own_message;
+
         match reply.result {
             // A placeholder is a panic from `todo!()` or `unimplemented!()`. It fails the test,
             // because an unwritten function would otherwise pass every `#[should_panic]` test.
-            TestResult::Passed if is_placeholder(message) && self.should_panic() => (
+            TestResult::Passed if has_reached_placeholder && self.should_panic() => (
                 Verdict::Failed,
                 format!("a placeholder is not the expected panic: {panic}"),
             ),
@@ -320,11 +335,25 @@ fn without_registry(place: &str) -> &str {
     below.split_once('/').map_or(place, |(_, rest)| rest)
 }
 
-/// Returns whether a panic with this `message` comes from `todo!()` or `unimplemented!()`. These
+/// Returns whether a panic with this `message` can come from `todo!()` or `unimplemented!()`. These
 /// macros put a colon between their own words and the caller's text.
 pub(super) fn is_placeholder(message: &str) -> bool {
     let (words, _) = message.split_once(": ").unwrap_or((message, ""));
     PLACEHOLDERS.contains(&words)
+}
+
+/// Returns whether the student chose the whole message of the panic at `place`, such as
+/// `src/lib.rs:7`. Nothing else tells `panic!("not implemented")` from `unimplemented!()`.
+pub(super) fn is_own_message(place: &str, sources: &Sources) -> bool {
+    let find_line = || {
+        let location = parse_place(place)?;
+        let mut lines = sources.files.get(&location.file)?.lines();
+        lines.nth(location.line.checked_sub(1)? as usize)
+    };
+    let line = find_line().unwrap_or_default();
+
+    let has_any = |names: &[&str]| words(line).any(|word| names.contains(&word));
+    has_any(&["panic", "assert", "expect"]) && !has_any(&["todo", "unimplemented"])
 }
 
 fn truncate(text: &str) -> String {
@@ -363,6 +392,20 @@ mod tests {
                 "",
             );
             assert_eq!(verdict, Verdict::Crashed);
+        }
+    }
+
+    #[test]
+    fn message_is_the_students_own_only_at_a_panic_that_the_student_wrote() {
+        let text = "panic!(\"not implemented\");\nunimplemented!(\"should panic\");";
+        let sources = Sources {
+            files: [("src/lib.rs".to_owned(), text.to_owned())].into(),
+            ..Sources::default()
+        };
+
+        assert!(is_own_message("src/lib.rs:1", &sources));
+        for place in ["src/lib.rs:2", "src/lib.rs:0", "tests/a.rs:1", ""] {
+            assert!(!is_own_message(place, &sources), "{place}");
         }
     }
 
