@@ -319,7 +319,7 @@ fn point_rows(package: &Package, cap_title: &str) -> Vec<String> {
 /// Returns the paragraphs of a statement that list the exercise's invariants.
 ///
 /// The invariants that a critical check tests come first, with the cap and the core operations,
-/// which are the functions that those checks may call.
+/// which are the functions that those checks cannot do without.
 fn describe_invariants(package: &Package) -> String {
     let critical = package.rubric.critical();
     let mut capping = Vec::new();

@@ -1,7 +1,7 @@
 //! Lets a budget count only if the checks that the budget needs have passed.
 //!
 //! A stub is quick and allocates nothing, and may well be right on a budget's one input. The needs
-//! follow from the rubric alone, so passing a further check never costs a budget.
+//! follow from the rubric, so passing a further check never costs a budget.
 
 use std::collections::BTreeMap;
 
@@ -129,6 +129,17 @@ mod tests {
         let voided = [(check_id("spec/a"), "unfair".into())];
         subject.rubric = subject.rubric.void(voided.into()).unwrap();
         assert!(observe_needs(&subject).is_empty());
+    }
+
+    #[test]
+    fn unwritten_critical_check_costs_only_a_budget_that_names_it() {
+        let unwritten = [("hidden/b", Verdict::Unwritten)];
+        let mut subject = with_critical(&["spec/a", "hidden/b"]);
+        assert_eq!(budget_verdict(&subject, &unwritten), Verdict::Passed);
+
+        let needs = [(check_id(BUDGET), [check_id("hidden/b")].into())];
+        subject.rubric = subject.rubric.with_budget_needs(needs.into());
+        assert_eq!(budget_verdict(&subject, &unwritten), Verdict::NotRun);
     }
 
     #[test]

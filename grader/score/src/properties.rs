@@ -247,7 +247,7 @@ proptest! {
             for criterion in subject.rubric.criteria() {
                 earned = earned.plus(&super::criteria::score(criterion, None, verdict_of, &Default::default()).earned);
             }
-            let caps = critical.checks.contains(id) && verdict != Some(Verdict::Passed);
+            let caps = critical.checks.contains(id) && !matches!(verdict, Some(Verdict::Passed | Verdict::Unwritten));
             let expected = if caps { earned.over(&Exact::hundred()).min(Exact::ONE).times(&critical.cap.into()) } else { earned.clone() };
 
             prop_assert_eq!(&exercise.exact, &expected);

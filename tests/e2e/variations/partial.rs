@@ -7,6 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::env;
 use std::sync::Arc;
 
+use moulinette_authoring::verify::score_results;
 use moulinette_course::catalog::{Catalog, Package};
 use moulinette_engine::grade::Grader;
 use moulinette_host::scheduler::block_on;
@@ -178,10 +179,10 @@ impl Reduced<'_> {
         match check.verdict {
             // An inconclusive budget is unrelated to the missing item.
             Verdict::Passed | Verdict::Inconclusive => None,
-            Verdict::NotCompiled if check.detail.trim().is_empty() => {
+            Verdict::NotCompiled | Verdict::Unwritten if check.detail.trim().is_empty() => {
                 Some(format!("{id} is not compiled and does not say why"))
             }
-            Verdict::NotCompiled => {
+            Verdict::NotCompiled | Verdict::Unwritten => {
                 let needed = self.way.names.is_empty()
                     || self.way.names.iter().any(|name| names[&id].contains(name));
                 (!needed).then(|| format!("{id} failed without using the item: {}", check.detail))
@@ -228,6 +229,42 @@ fn a_missing_public_item_costs_only_the_checks_that_need_it() {
         "only {removed} of {tried} items can be removed individually"
     );
     assert!(problems.is_empty(), "{}", problems.join("\n"));
+}
+
+#[test]
+fn side_function_caps_only_once_it_is_written() {
+    const SIGNATURE: &str = "pub fn to_bytes(&self) -> Vec<u8> {";
+    const OWN_CHECK: &str = "hidden/encoding_preserves_the_causal_order";
+
+    let bench = Bench::new();
+    let package = bench.package("ex00");
+    let own_check = OWN_CHECK.parse().expect("it is an ID");
+    assert!(package.rubric.critical().checks.contains(&own_check));
+
+    for (body, expected) in [
+        (None, Verdict::Unwritten),
+        (Some("todo!()"), Verdict::Unwritten),
+        (
+            Some("if self.counters.len() > 1 { todo!() } self.encode()"),
+            Verdict::Failed,
+        ),
+        (Some("panic!(\"not yet implemented\")"), Verdict::Failed),
+    ] {
+        let function = body.map_or_else(String::new, |body| format!("{SIGNATURE} {body} }}"));
+        let mut files = bench.reference(package);
+        let clock = files.get_mut("src/clock.rs").expect("the reference has it");
+        *clock = clock.replace(
+            SIGNATURE,
+            &format!("{function} fn encode(&self) -> Vec<u8> {{"),
+        );
+
+        let results = bench.run_checks(package, files);
+
+        let score = score_results(package, &bench.catalog.rules, &results);
+        let check = score.checks.iter().find(|check| check.id == own_check);
+        assert_eq!(check.map(|check| check.verdict), Some(expected), "{body:?}");
+        assert_eq!(score.cap.is_some(), expected == Verdict::Failed, "{body:?}");
+    }
 }
 
 /// Returns whether the environment selects the items.

@@ -110,10 +110,7 @@ fn both_sides_of_the_cap_are_verified() {
     );
     assert!(!found.contains("merge-adds"), "{found}");
     let found = problems("core");
-    assert!(
-        found.contains("`VectorClock::get` is not a core operation"),
-        "{found}"
-    );
+    assert!(found.contains("`VectorClock::get` is unwritten"), "{found}");
 
     edit("exercises/ex00/exercise.toml", &|text| {
         text.replace(
@@ -126,5 +123,5 @@ fn both_sides_of_the_cap_are_verified() {
         found.contains("`VectorClock::gone`, which is not in the API"),
         "{found}"
     );
-    assert!(!found.contains("must call only core operations"), "{found}");
+    assert!(!found.contains("a check must pass without"), "{found}");
 }

@@ -41,7 +41,7 @@ impl Counter for Driver {
 }
 
 fn counter<const STRIDE: u8>() -> InProcess<Script> {
-    InProcess::new(|| {
+    InProcess::<Script>::new(|| {
         Box::new(Driver {
             count: 0,
             stride: STRIDE,
