@@ -77,7 +77,8 @@ pub struct Exercise {
     /// Compiler lints without a penalty, because the required API triggers them.
     #[serde(default)]
     pub allowed_lints: Vec<String>,
-    /// The operations without which no invariant can be observed, as `Type::method` or `function`.
+    /// The operations without which the main invariants cannot be observed, as `Type::method` or
+    /// `function`.
     #[serde(default)]
     pub core: Vec<String>,
     /// The other functions that hidden checks call, by name. A student may leave these unwritten.

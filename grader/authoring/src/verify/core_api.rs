@@ -45,6 +45,7 @@ pub(super) fn names(sources: &Sources) -> BTreeSet<String> {
 }
 
 /// Returns the names of the API's functions whose bodies in `changed` are not those of `original`.
+/// Both crates must have the same files.
 pub(super) fn changed_names(original: &Sources, changed: &Sources) -> BTreeSet<String> {
     let mut names = BTreeSet::new();
     for (old_text, new_text) in original.files.values().zip(changed.files.values()) {

@@ -23,10 +23,10 @@ pub(super) fn cases<'p>(course: &Course, package: &'p Package) -> Vec<VerifyCase
     // Each check runs once, with every function unwritten that the check does not need.
     let mut cases = Vec::new();
     for (needed, checks) in group_by_needs(package) {
-        let further: String = needed.iter().map(|name| format!(", `{name}`")).collect();
+        let needed_names: String = needed.iter().map(|name| format!(", `{name}`")).collect();
         let rule = "a check must pass without the functions that it does not need; list the function's `steps` or `needed_by` under `[side]`";
         cases.push(VerifyCase {
-            location: format!("{path}: only core{further} written"),
+            location: format!("{path}: only core{needed_names} written"),
             sources: core_api::stub(&reference, &(&side_functions - &needed)),
             scope: Scope::Only(checks),
             compiles: true,
@@ -42,7 +42,7 @@ pub(super) fn cases<'p>(course: &Course, package: &'p Package) -> Vec<VerifyCase
             sources: core_api::stub(&reference, &[name.clone()].into()),
             scope: Scope::Only(own_checks.map(|check| check.id.clone()).collect()),
             compiles: true,
-            judge: Box::new(move |results| check_own_checks(package, results)),
+            judge: Box::new(move |results| require_loss_without_cap(package, results)),
         });
     }
     cases
@@ -79,7 +79,7 @@ fn group_by_needs(package: &Package) -> BTreeMap<BTreeSet<String>, Vec<CheckId>>
 }
 
 /// Returns the faults in the `results` of the checks that need an unwritten function.
-fn check_own_checks(package: &Package, results: &RunResults) -> Vec<String> {
+fn require_loss_without_cap(package: &Package, results: &RunResults) -> Vec<String> {
     let RunResults::Graded { checks, .. } = results else {
         return results::differences(results, &Verdicts::new(), "the copy must be graded");
     };

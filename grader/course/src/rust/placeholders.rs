@@ -1,22 +1,32 @@
 //! Finds the functions whose whole body is a placeholder: `todo!()` or `unimplemented!()`.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
 
 use super::cfg::Cfg;
 use super::item_path::join;
 use super::items::{self, Item};
 use super::tokens::{Tokens, with_lexer};
 
+/// The words that may stand before a placeholder, as in `return Ok(std::todo!())`.
+const WRAPPERS: [&str; 5] = ["return", "Ok", "Some", "std", "core"];
+
 /// Returns the functions of a crate that are placeholders, as `Type::method` or `function`. `files`
 /// has the text of each Rust file by its path.
 ///
 /// A name that is defined several times counts only if every definition is a placeholder, because a
-/// crate may still hold an unused file of its starter.
+/// crate may still hold an unused file of its starter. A crate with its own macro `todo` or
+/// `unimplemented` has no placeholders.
 pub fn find(files: &BTreeMap<String, String>) -> BTreeSet<String> {
     with_lexer(|| {
         let mut definitions = BTreeMap::new();
         for text in files.values() {
-            let items = items::of_tokens(&Tokens::read(text), Cfg::host());
+            let tokens = Tokens::read(text);
+            if redefines_macro(&tokens) {
+                return BTreeSet::new();
+            }
+
+            let items = items::of_tokens(&tokens, Cfg::host());
             add_definitions(text, &items, "", &mut definitions);
         }
 
@@ -41,40 +51,66 @@ fn add_definitions(
             && let Some(body) = item.body.clone()
         {
             let name = join(owner, &item.name);
-            *definitions.entry(name).or_insert(true) &= is_placeholder(&Tokens::read(&text[body]));
+            let are_all_placeholders = definitions.entry(name).or_insert(true);
+            *are_all_placeholders &= is_placeholder(&Tokens::read(&text[body]));
         }
     }
+}
+
+/// Returns whether a file has `macro_rules! todo` or `as todo`, or the same with `unimplemented`.
+fn redefines_macro(file: &Tokens) -> bool {
+    (0..file.len()).any(|at| match file.word(at) {
+        Some("macro_rules") => is_macro_name(file, at + 2),
+        Some("as") => is_macro_name(file, at + 1),
+        _ => false,
+    })
+}
+
+fn is_macro_name(tokens: &Tokens, at: usize) -> bool {
+    matches!(tokens.word(at), Some("todo" | "unimplemented"))
 }
 
 /// Returns whether the block `body` does nothing but reach a placeholder. Starters first discard
 /// their unused arguments, and may end with unreachable code that gives an `impl Trait` its type.
 fn is_placeholder(body: &Tokens) -> bool {
-    let mut at = 1;
-    while let Some(next) = skip_discard(body, at) {
+    let mut at = 0;
+    while let Some(next) = skip_discard(body, at).or_else(|| skip_wrapper(body, at)) {
         at = next;
     }
 
-    if matches!(body.word(at), Some("std" | "core")) && body.separator(at + 1) {
-        at += 3;
-    }
-    matches!(body.word(at), Some("todo" | "unimplemented")) && body.punct(at + 1, '!')
+    let is_macro_call = is_macro_name(body, at) && body.punct(at + 1, '!');
+    let arguments = at + 2;
+    is_macro_call && !may_return(body, arguments..body.after(arguments))
 }
 
-/// Returns the token after the statement at `start`, if the statement is `let _ = ..;` or `drop(..);`
-/// and cannot return.
+/// Returns the next token, if the token `at` is an opening bracket, a part of `::` or a wrapper.
+fn skip_wrapper(body: &Tokens, at: usize) -> Option<usize> {
+    let is_wrapper = body.word(at).is_some_and(|word| WRAPPERS.contains(&word));
+    let is_skipped = is_wrapper || body.group(at).is_some() || body.punct(at, ':');
+    is_skipped.then_some(at + 1)
+}
+
+/// Returns the token after the statement at `start`, if the statement discards a value, like
+/// `let _ = ..;` or `drop(..);`, and cannot return.
 fn skip_discard(body: &Tokens, start: usize) -> Option<usize> {
-    let is_discard = matches!(
-        (body.word(start), body.word(start + 1)),
-        (Some("let"), Some("_")) | (Some("drop"), _)
-    );
+    let is_discard = match body.word(start)? {
+        "let" => body.word(start + 1)?.starts_with('_'),
+        word => word == "_" || word == "drop",
+    };
     if !is_discard {
         return None;
     }
 
     let end = body.siblings(start).find(|&at| body.punct(at, ';'))?;
-    let may_return =
-        |at| body.word(at) == Some("return") || body.punct(at, '?') || body.punct(at, '!');
-    (!(start..end).any(may_return)).then_some(end + 1)
+    if may_return(body, start..end) {
+        return None;
+    }
+    Some(end + 1)
+}
+
+/// Returns whether the tokens `code` have a `return`, a `?`, or a macro call, which can hide either.
+fn may_return(body: &Tokens, mut code: Range<usize>) -> bool {
+    code.any(|at| body.word(at) == Some("return") || body.punct(at, '?') || body.punct(at, '!'))
 }
 
 #[cfg(test)]
@@ -92,7 +128,10 @@ mod tests {
             ("/* later */ std::unimplemented!(\"{n}\");", true),
             ("let _: u8 = n.into(); drop((a, b)); todo!()", true),
             ("todo!(); std::iter::empty()", true),
+            ("_ = a; let _b = b; return Ok(::core::todo!());", true),
             ("", false),
+            ("return; todo!()", false),
+            ("todo!(\"{}\", self.get(n)?)", false),
             ("if n == 0 { todo!() }", false),
             ("self.clear(); todo!()", false),
             ("let _ = self.get(n)?; todo!()", false),
@@ -101,6 +140,12 @@ mod tests {
             let found = names(&format!("impl<T> Log<T> {{ fn cut() {{ {body} }} }}"));
             assert_eq!(found == ["Log::cut"], expected, "{body}");
         }
+    }
+
+    #[test]
+    fn own_macro_is_no_placeholder() {
+        assert!(names("macro_rules! todo { () => {} } fn f() { todo!() }").is_empty());
+        assert!(names("use std::println as todo; fn f() { todo!() }").is_empty());
     }
 
     #[test]

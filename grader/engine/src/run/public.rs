@@ -431,7 +431,7 @@ impl Testing<'_> {
         let execution = match meter.check() {
             Ok(()) => {
                 let mut execution = Execution::new(outcome, token, detected_hang.get().copied());
-                execution.locate_panic(self.tests.admitted.sources());
+                execution.record_author_of_panic(self.tests.admitted.sources());
                 if advice::is_full(&job.dir) {
                     execution.disk = DiskUse::HostFull;
                 }

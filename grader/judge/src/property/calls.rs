@@ -131,24 +131,26 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         let signatures = valid.signatures;
         for _ in 0..MAX_SKIPPED {
             let mut reference = |script: &[Call]| self.list_results(signatures, script);
-            let mut script = match valid.scripts.draw(&mut reference) {
+            let drawn = match valid.scripts.draw(&mut reference) {
                 Some(script) => script,
                 None if valid.has_any => return None,
                 None => break,
             };
 
-            let steps = signatures.to_steps(&script);
-            let is_kept = Vec::from_iter(steps.iter().map(|step| self.omissions.keep::<L>(step)));
+            let steps = signatures.to_steps(&drawn);
             // The first call is the constructor, without which no operation can run.
-            if is_kept.first() == Some(&false) {
+            if let Some(constructor) = steps.first()
+                && !self.omissions.keep::<L>(constructor)
+            {
                 return None;
             }
-            let mut decisions = is_kept.iter();
-            script.retain(|_| decisions.next() == Some(&true));
+            let calls_and_steps = drawn.into_iter().zip(steps);
+            let (mut script, steps): (Vec<_>, Vec<_>) = calls_and_steps
+                .filter(|(_, step)| self.omissions.keep::<L>(step))
+                .unzip();
 
             // An operation may have relied on a call that was left out.
             let skips_panics = valid.skips_panics || self.omissions.has_omitted();
-            let steps = self.omissions.shorten::<L>(steps);
             script.truncate(self.count_valid_steps(&steps, skips_panics));
             if !script.is_empty() {
                 valid.has_any = true;

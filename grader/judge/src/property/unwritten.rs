@@ -19,8 +19,21 @@ use crate::wire::SideFunction;
 #[cfg(test)]
 mod tests;
 
-/// The name of a step, and the indices of the side functions that the step calls.
-type StepKind = (&'static str, Vec<usize>);
+/// The facts that decide whether a step can run.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+struct StepKind {
+    name: &'static str,
+    /// The indices of the side functions that the step calls.
+    called: Vec<usize>,
+}
+
+/// An unwritten function that keeps a step from running.
+struct Unwritten {
+    /// The message for the student.
+    reason: String,
+    /// Whether the check needs the function.
+    is_needed: bool,
+}
 
 /// The steps that one run of a check leaves out.
 #[derive(Default)]
@@ -32,7 +45,7 @@ pub(super) struct Omissions {
     newly_unavailable: RefCell<Option<(StepKind, String)>>,
     /// The reason why the first step was left out, if any step was.
     first_reason: RefCell<Option<String>>,
-    /// The reason why the check cannot go on.
+    /// The reason why the check cannot go on, if a needed function is unwritten.
     unmet_need: RefCell<Option<String>>,
     /// The needed functions of the steps that were left out.
     omitted_needs: RefCell<BTreeSet<usize>>,
@@ -43,7 +56,7 @@ pub(super) struct Omissions {
 }
 
 impl Omissions {
-    /// Returns `script` without the steps that call an unwritten function.
+    /// Returns `script` without the steps that call an unwritten function, and records those steps.
     pub(super) fn shorten<L: Protocol>(&self, mut script: Vec<L::Step>) -> Vec<L::Step> {
         script.retain(|step| self.keep::<L>(step));
         script
@@ -56,9 +69,9 @@ impl Omissions {
         }
 
         let kind = self.classify::<L>(step);
-        let called = kind.1.iter().copied();
+        let called = kind.called.iter().copied();
         let needs = called.filter(|&index| self.functions[index].is_needed);
-        let Some((reason, is_needed)) = self.find_unwritten(&kind) else {
+        let Some(Unwritten { reason, is_needed }) = self.find_unwritten(&kind) else {
             self.kept_needs.borrow_mut().extend(needs);
             return true;
         };
@@ -104,7 +117,7 @@ impl Omissions {
         };
 
         let kind = self.classify::<L>(step);
-        if !kind.1.is_empty() && !self.unavailable.contains_key(&kind) {
+        if !kind.called.is_empty() && !self.unavailable.contains_key(&kind) {
             self.newly_unavailable
                 .replace(Some((kind, message.clone())));
         }
@@ -121,23 +134,30 @@ impl Omissions {
                 called.push(index);
             }
         }
-        (L::name(step), called)
+        StepKind {
+            name: L::name(step),
+            called,
+        }
     }
 
-    /// Returns the reason why steps of this `kind` cannot run, and whether the check needs the
-    /// function that they lack. Returns `None` if the steps can run.
-    fn find_unwritten(&self, kind: &StepKind) -> Option<(String, bool)> {
-        let mut called = kind.1.iter().map(|&index| &self.functions[index]);
+    /// Returns the function that steps of this `kind` lack, or `None` if the steps can run.
+    fn find_unwritten(&self, kind: &StepKind) -> Option<Unwritten> {
+        let mut called = kind.called.iter().map(|&index| &self.functions[index]);
 
-        let placeholders = called.clone().filter(|it| it.is_placeholder);
-        if let Some(function) = placeholders.min_by_key(|it| !it.is_needed) {
-            let reason = format!("`{}` is not written yet", function.name);
-            return Some((reason, function.is_needed));
+        let mut placeholders = called.clone().filter(|it| it.is_placeholder);
+        let needed_placeholder = placeholders.clone().find(|it| it.is_needed);
+        if let Some(function) = needed_placeholder.or(placeholders.next()) {
+            return Some(Unwritten {
+                reason: format!("`{}` is not written yet", function.name),
+                is_needed: function.is_needed,
+            });
         }
 
         // Any of the called functions may be the absent function.
-        let message = self.unavailable.get(kind)?;
-        Some((message.clone(), called.all(|it| it.is_needed)))
+        Some(Unwritten {
+            reason: self.unavailable.get(kind)?.clone(),
+            is_needed: called.all(|it| it.is_needed),
+        })
     }
 
     /// Returns the verdict of a check in which no script has failed. Such a check passes unless too
@@ -147,6 +167,7 @@ impl Omissions {
             return verdict;
         }
 
+        // A needed function goes untested if each of its steps also calls an unwritten function.
         let kept_needs = self.kept_needs.borrow();
         let has_tested_its_needs = self.omitted_needs.borrow().is_subset(&kept_needs);
         let has_run_enough = has_tested_its_needs && self.has_observed.get();

@@ -156,7 +156,7 @@ outcome-threads = started too many threads
 outcome-disk = exceeded the disk limit
 outcome-resource = exceeded a resource limit
 outcome-not-compiled = did not compile against your code
-outcome-unwritten = could not run without an unwritten function
+outcome-unwritten = could not run, because a function is unwritten
 outcome-not-run = did not run
 outcome-inconclusive = gave an inconclusive result (neither passed nor failed)
 label-rule = rule:
@@ -180,7 +180,7 @@ expected-test-passes = the test passes
 expected-in-time = the code finishes in time
 expected-no-crash = no crash
 expected-within-limits = the code stays within the limits
-expected-written = the functions that the check needs are written
+expected-written = the needed functions are written, with the starter's signatures
 expected-compiles = the check compiles with your code
 actual-panic = panicked: { $text }
 actual-error = the test returned an error: { $text }
@@ -510,7 +510,7 @@ cap-row = Maximum unless all critical checks pass
 cap-invariants = If one of these invariants is broken, the work is capped, and its points are scaled from 100 to { $cap }:
 uncapped-invariants = These invariants must hold, but do not cap the mark:
 cap-core = The core operations must be there and make progress, or the work is capped too: { $operations }.
-cap-side = Any other function may be absent, or have `todo!()` as its whole body. Such a function costs only the checks that need it. Once written, the function must keep the invariants, so harmful code can earn less than no code.
+cap-side = Any other function may be absent, or have `todo!()` as its whole body. Such a function costs only the checks that need it, as long as your other code does not call it. Once written, the function must keep the invariants and reach no `todo!()`, so harmful code can earn less than no code.
 requirements =
     { $count ->
         [one] { $count } requirement

@@ -188,7 +188,7 @@ expected-test-passes = le test réussit
 expected-in-time = le code se termine à temps
 expected-no-crash = aucun plantage
 expected-within-limits = le code respecte les limites
-expected-written = les fonctions nécessaires à la vérification sont écrites
+expected-written = les fonctions nécessaires sont écrites, avec les signatures demandées
 expected-compiles = la vérification compile avec votre code
 actual-panic = panique : { $text }
 actual-error = le test a renvoyé une erreur : { $text }
@@ -516,7 +516,7 @@ cap-row = Note maximale si une vérification critique ne passe pas
 cap-invariants = Si l'un de ces invariants est violé, le travail est plafonné, et ses points sont ramenés sur { $cap } au lieu de 100 :
 uncapped-invariants = Ces invariants doivent tenir, mais ne plafonnent pas la note :
 cap-core = Les opérations de base doivent exister et progresser, sinon le travail est aussi plafonné : { $operations }.
-cap-side = Toute autre fonction peut être absente, ou avoir `todo!()` pour seul corps. Une telle fonction ne coûte que les vérifications qui en ont besoin. Une fois écrite, la fonction doit respecter les invariants : du code nuisible peut donc rapporter moins que pas de code.
+cap-side = Toute autre fonction peut être absente, ou avoir `todo!()` pour seul corps. Une telle fonction ne coûte que les vérifications qui en ont besoin, tant que le reste de votre code ne l'appelle pas. Une fois écrite, la fonction doit respecter les invariants et n'atteindre aucun `todo!()` : du code nuisible peut donc rapporter moins que pas de code.
 requirements =
     { $count ->
         [one] { $count } exigence

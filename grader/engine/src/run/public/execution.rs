@@ -102,8 +102,8 @@ impl Execution {
         }
     }
 
-    /// Looks up the place of the test's panic in the student's `sources`.
-    pub(super) fn locate_panic(&mut self, sources: &Sources) {
+    /// Records whether the message of the test's panic is written in the student's `sources`.
+    pub(super) fn record_author_of_panic(&mut self, sources: &Sources) {
         let reply = self.reply.as_ref();
         self.has_own_message = reply.is_some_and(|reply| is_own_message(&reply.place, sources));
     }
