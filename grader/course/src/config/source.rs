@@ -249,10 +249,12 @@ impl Source<'_> {
         let key = parents.next_back().unwrap_or_default();
         let mut table_schema = &*self.schema;
         for parent in parents {
-            // In an array, `parent` is an index, and all items have the same schema.
+            // In an array, `parent` is an index, and all items have the same schema. So have all
+            // values of a table whose keys the user chooses.
             table_schema = table_schema
                 .get("items")
-                .unwrap_or(&table_schema["properties"][parent]);
+                .or(table_schema["properties"].get(parent))
+                .unwrap_or(&table_schema["additionalProperties"]);
         }
 
         let valid_keys: Vec<&str> = match table_schema["properties"].as_object() {

@@ -114,11 +114,11 @@ fn a_class_is_marked_out_of_20_and_hidden_results_wait_for_the_due_date() {
         &root.join("in/ada/ex00"),
     );
 
-    // The cap turns 61.2 points into 49.98, which is rounded up to a pass out of 20.
+    // The cap turns 64 points into 49.98, which is rounded up to a pass out of 20.
     let rubric = fs::read_to_string(repository().join("rubrics/ex00.toml")).unwrap();
     fs::write(
         root.join("r/ex00.toml"),
-        format!("critical_cap = 81.67\n{rubric}"),
+        format!("critical_cap = 78.1\n{rubric}"),
     )
     .unwrap();
 
