@@ -168,7 +168,7 @@ impl Call {
     }
 }
 
-/// Generates possible histories of calls .
+/// Generates possible histories of calls.
 pub fn histories() -> impl Strategy<Value = Vec<Step>> {
     let peer = 2..=u64::from(CLUSTER_SIZE);
     let fields = (select(KINDS), peer, select(TERM_OFFSETS), 0..4_u64, 1..4_u64);

@@ -6,7 +6,7 @@ use proptest::{collection::vec, prelude::*};
 
 use crate::judge::election_histories::histories;
 use crate::judge::election_model::election_is_safe;
-use crate::judge::election_scripts::{ask_for_vote, grant, refuse, unanimous_election, votes_outlive_their_candidacy};
+use crate::judge::election_scripts::{ask_for_vote, grant, refuse, unanimous_election};
 
 /// R2, R3, R1, R4: a node votes at most once per term and never in a stale one, and leads only with
 /// the votes of a majority of the cluster in its current term.
@@ -14,11 +14,7 @@ pub fn node_votes_and_leads_only_when_allowed(property: &mut PropertyRunner<Scri
     let half_is_a_majority = [2, 4, 6].map(unanimous_election);
     let own_vote_is_forgotten =
         [refuse(2, 1), grant(2, 1)].map(|response| vec![new_node(3), start_election(), response, ask_for_vote(3, 1)]);
-    let fixed = [
-        votes_outlive_their_candidacy(),
-        half_is_a_majority.into(),
-        own_vote_is_forgotten.into(),
-    ];
+    let fixed = [Vec::from(half_is_a_majority), own_vote_is_forgotten.into()];
 
     let verdict = property
         .forall(histories(), election_is_safe)

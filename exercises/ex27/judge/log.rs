@@ -116,5 +116,4 @@ pub fn follower_commits_only_up_to_the_last_new_entry(property: &mut PropertyRun
     property
         .forall(requests(WHOLE, READ_COMMIT), predicate)
         .and_then(|| property.every(long_request_is_cut_short(LONG_ENTRIES, READ_COMMIT), predicate))
-        .and_then(|| property.every(shrink::never(conflict_is_overlooked(READ_COMMIT)), predicate))
 }

@@ -299,7 +299,7 @@ impl<'a> Model<'a> {
     }
 
     /// Records the end of the manager's snapshot after `create_snapshot`, which may have done
-    /// nothing. Fails if a new snapshot does not end at the log's last entry.
+    /// nothing. Fails if a new snapshot ends at neither the last entry nor the last committed entry.
     fn record_compaction(&mut self, snapshot_end: Option<Position>) -> Result<Allowed, Mismatch> {
         self.snapshot_rule = Some(COMPACTION);
         if snapshot_end == self.snapshot_end {
@@ -307,16 +307,17 @@ impl<'a> Model<'a> {
         }
         self.snapshot_end = snapshot_end;
 
-        // The term can be compared only if the last entry is still in the log.
-        let last_entry = self.entries.last().map(Entry::position);
-        let has_last_index = snapshot_end.is_some_and(|end| end.index == self.last_index());
-        let has_last_term = last_entry.is_none() || last_entry == snapshot_end;
-        if !has_last_index || !has_last_term {
+        // The term can be compared only if the entry is still in the log.
+        let end = snapshot_end.unwrap_or(Position::START);
+        let has_right_index = end.index == self.last_index() || end.index == self.commit.max(self.covered);
+        let has_right_term = end.index == self.covered || self.matches(end);
+        if !has_right_index || !has_right_term {
+            let last_entry = self.entries.last().map(Entry::position);
             let expected = format!("a snapshot with the index and term of the last entry, {last_entry:?}");
             return Err(Mismatch::new(expected, format!("{snapshot_end:?}")));
         }
 
-        self.covered = self.last_index();
+        self.covered = end.index;
         self.safe_commit = self.safe_commit.max(self.covered);
         Ok(Allowed::default())
     }

@@ -9,11 +9,12 @@ use crate::judge::log_histories::histories;
 use crate::judge::log_observations::{log_is_safe, observed};
 use crate::judge::log_scripts::{conflict_is_overlooked, long_request_is_cut_short};
 
-/// R6, R8, R5: a log removes only conflicting entries, accepts only current requests that match,
-/// and acknowledges and commits only entries known to match the leader's.
+/// R6, R8, R5, R9: before and after a snapshot, a log loses only conflicting entries, accepts only
+/// current requests that match, and acknowledges and commits only entries known to be the leader's.
 pub fn log_keeps_what_it_acknowledges(property: &mut PropertyRunner<Script>) -> Verdict {
     let as_follower = requests(WHOLE, NO_QUERIES).prop_map(observed);
     let in_both_roles = histories(None).prop_map(observed);
+    let with_snapshots = (1..4_u16).prop_flat_map(|threshold| histories(Some(threshold)).prop_map(observed));
 
     let long_log_drops_entries = vec![write(LONG, 1); LONG_ENTRIES as usize];
     let fixed = [
@@ -27,6 +28,7 @@ pub fn log_keeps_what_it_acknowledges(property: &mut PropertyRunner<Script>) -> 
     let verdict = property
         .forall(as_follower, log_is_safe)
         .and_then(|| property.forall(in_both_roles, log_is_safe))
+        .and_then(|| property.forall(with_snapshots, log_is_safe))
         .and_then(|| property.every(fixed, log_is_safe));
     require_a_commit(property, verdict)
 }

@@ -132,37 +132,3 @@ pub fn quorums_near_a_majority(servers: &[u64]) -> Vec<Step> {
     }
     queries
 }
-
-/// Returns all subsets of the servers 1 to `count`, starting with the empty set.
-fn subsets(count: u64) -> Vec<Vec<u64>> {
-    let mut subsets = vec![Vec::new()];
-    for server in 1..=count {
-        for mut subset in subsets.clone() {
-            subset.push(server);
-            subsets.push(subset);
-        }
-    }
-    subsets
-}
-
-/// Returns scripts that ask about every set of servers, in every cluster of up to four servers,
-/// without a change and during every change.
-pub fn all_small_quorums() -> Vec<Vec<Step>> {
-    const LARGEST_CLUSTER: u64 = 4;
-
-    let queries: Vec<Step> = subsets(LARGEST_CLUSTER + 1).into_iter().map(has_quorum).collect();
-
-    let mut scripts = Vec::new();
-    for servers in subsets(LARGEST_CLUSTER).into_iter().skip(1) {
-        scripts.push([vec![new_members(servers.clone())], queries.clone()].concat());
-
-        for server in 1..=LARGEST_CLUSTER + 1 {
-            let is_only_server = servers == [server];
-            if !is_only_server {
-                let start = vec![new_members(servers.clone()), start_change(toggle(&servers, server))];
-                scripts.push([start, queries.clone()].concat());
-            }
-        }
-    }
-    scripts
-}
