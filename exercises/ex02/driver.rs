@@ -36,7 +36,7 @@ impl Driver {
     fn make_call(&mut self, slot: Slot, call: Call) -> Reply {
         match call {
             Call::ElectionTimeout => self.election_timeout(slot),
-            Call::HeartbeatTimeout => self.heartbeat_timeout(slot),
+            Call::HeartbeatTimeout => self.on_node(slot, |node| node.fire_heartbeat_timer()),
             Call::VoteResponse { from, term, granted } => self.vote_response(slot, from, term, granted),
             Call::AppendResponse { from, term, success } => self.append_response(slot, from, term, success),
             Call::Acknowledge { from } => {
@@ -69,6 +69,14 @@ impl Driver {
 impl Nodes for Driver {
     fn cluster(&mut self, size: Size) {
         self.cluster = Some(Cluster::new(size));
+    }
+
+    fn watch_logs(&mut self) {
+        self.on_cluster(|cluster| {
+            for member in &mut cluster.members {
+                member.read_log = |core| convert::entries(core.log());
+            }
+        });
     }
 
     fn campaign(&mut self, node: NodeIndex, reach: NodeSet) -> Effects {
@@ -115,8 +123,9 @@ impl Nodes for Driver {
         self.on_node(slot, |node| node.fire_election_timer());
     }
 
-    fn heartbeat_timeout(&mut self, slot: Slot) {
-        self.on_node(slot, |node| node.outputs = node.core.on_heartbeat_timeout());
+    fn heartbeat_timeout(&mut self, slot: Slot) -> Role {
+        self.on_node(slot, |node| node.fire_heartbeat_timer());
+        self.state(slot)
     }
 
     fn request_vote(&mut self, slot: Slot, from: Peer, term: u64, last: Position) -> VoteResponse {
@@ -132,11 +141,15 @@ impl Nodes for Driver {
     }
 
     fn deliver(&mut self, slot: Slot, request: AppendRequest) -> AppendResponse {
-        self.on_node(slot, |node| node.receive_append(request))
+        self.on_node(slot, |node| {
+            let ex02::AppendEntriesResponse { term, success, .. } = node.receive_append(request);
+            AppendResponse { term, success }
+        })
     }
 
-    fn acknowledged(&mut self, slot: Slot, from: Peer) {
+    fn acknowledged(&mut self, slot: Slot, from: Peer) -> Role {
         self.on_node(slot, |node| node.replicate_to(from));
+        self.state(slot)
     }
 
     fn append_response(&mut self, slot: Slot, from: Peer, term: u64, success: bool) {
@@ -146,6 +159,7 @@ impl Nodes for Driver {
     fn submit(&mut self, slot: Slot, value: u32) -> Option<u64> {
         self.on_node(slot, |node| {
             node.outputs.clear();
+            node.proposals += 1;
             node.core.propose(value)
         })
     }

@@ -10,7 +10,8 @@
 //! - A leader may start probing at any index, back up one entry at a time, retry at once or at the
 //!   next heartbeat, send extra requests, and limit the entries of a request.
 //! - A follower may remove a conflicting entry at `prev_log_index` when it refuses a request.
-//! - Conflict hints have no fixed meaning, so scripts never give a hint to a single leader.
+//! - Conflict hints have no fixed meaning, so the submission's own followers answer a leader.
+//! - A leader may step down if no majority answers its heartbeats.
 //! - A node may refuse votes once it knows the leader, and give up when a majority refuses it.
 //! - Outputs may come in any order and include extra election timeouts within the range.
 //! - A node may panic on impossible messages, so generated and fixed scripts contain none.

@@ -37,6 +37,8 @@ runner::protocol! {
     pub trait Nodes {
         /// Starts a new cluster.
         fn cluster(size: Size) => { lines::new_cluster(*size) };
+        /// Makes the later steps of the cluster report logs too.
+        fn watch_logs() => "// log() is read after each step";
         /// Fires the election timer of a node, if the timer is running. Messages pass between the
         /// node and the nodes in `reach`.
         fn campaign(node: NodeIndex, reach: NodeSet) -> Effects => {
@@ -74,8 +76,8 @@ runner::protocol! {
         fn configure(slot: Slot, config: Config) => { lines::new_node(*slot, config) };
         /// Fires the election timer, unless the node leads.
         fn election_timeout(slot: Slot) => { lines::call(*slot, &Call::ElectionTimeout) };
-        /// Fires the heartbeat timer.
-        fn heartbeat_timeout(slot: Slot) => { lines::call(*slot, &Call::HeartbeatTimeout) };
+        /// Fires the heartbeat timer, and returns the role afterwards.
+        fn heartbeat_timeout(slot: Slot) -> Role => { lines::call(*slot, &Call::HeartbeatTimeout) };
         /// Delivers the vote request of a candidate whose log ends at `last`.
         fn request_vote(slot: Slot, from: Peer, term: u64, last: Position) -> VoteResponse => {
             lines::call(*slot, &Call::RequestVote { from: *from, term: *term, last: *last })
@@ -89,9 +91,10 @@ runner::protocol! {
         /// Delivers an explicit `AppendEntries`.
         fn deliver(slot: Slot, request: AppendRequest) -> AppendResponse => { lines::append(*slot, request) };
         /// Fires the heartbeat timer and delivers a follower's positive response, often enough for
-        /// a leader that sends one entry at a time.
-        fn acknowledged(slot: Slot, from: Peer) => { lines::acknowledged(*slot, *from) };
-        /// Delivers the response to an `AppendEntries`, without hints.
+        /// a leader that sends one entry at a time. Returns the role afterwards.
+        fn acknowledged(slot: Slot, from: Peer) -> Role => { lines::acknowledged(*slot, *from) };
+        /// Delivers the response to an `AppendEntries`. The leader of `term` gets only a response
+        /// that the submission's own follower gives to the latest request.
         fn append_response(slot: Slot, from: Peer, term: u64, success: bool) => {
             lines::call(*slot, &Call::AppendResponse { from: *from, term: *term, success: *success })
         };

@@ -23,7 +23,8 @@ pub(super) struct Cluster {
     delays: VecMap<(NodeIndex, NodeIndex), usize>,
     /// The node that is about to crash, or has crashed during the current step.
     crashing: Option<NodeIndex>,
-    last_command: u32,
+    /// The latest proposal, and so the greatest possible length of a log.
+    pub(super) last_command: u32,
     /// The votes of the current step.
     votes: Vec<Vote>,
     /// The nodes that the current step has called.
@@ -212,9 +213,7 @@ impl Cluster {
     /// Returns enough deliveries to repair each follower entry by entry. The limit ends a step in
     /// which the nodes never stop sending.
     fn delivery_limit(&self) -> usize {
-        let log_lengths = self.members.iter().map(|member| member.core.log().len());
-        let longest_log = log_lengths.max().unwrap_or(0);
-        DELIVERIES_PER_ENTRY * self.members.len() * (longest_log + SPARE_ENTRIES)
+        DELIVERIES_PER_ENTRY * self.members.len() * (self.last_command as usize + SPARE_ENTRIES)
     }
 
     /// Returns whether a message is a success whose receiver has since sent another request on the

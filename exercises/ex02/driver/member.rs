@@ -44,10 +44,10 @@ pub(super) fn label(message: &Message) -> String {
 /// A node of the cluster, with its counters.
 pub(super) struct Member {
     pub(super) core: RaftCore<u32>,
-    /// The number of entries that the node has applied since its creation.
-    pub(super) applied_count: usize,
+    /// Returns no entries before the step `watch_logs`, so that a cluster runs without `log`.
+    pub(super) read_log: fn(&RaftCore<u32>) -> Vec<Entry>,
     /// The entries that the node has applied since the last report.
-    newly_applied: Vec<Entry>,
+    pub(super) newly_applied: Vec<Entry>,
     reported: Reported,
     /// The number of commands that were proposed to the node.
     proposals: u64,
@@ -59,7 +59,7 @@ impl Member {
     pub(super) fn new(config: Config) -> Self {
         Self {
             core: RaftCore::new(convert::raft_config(config)),
-            applied_count: 0,
+            read_log: |_| Vec::new(),
             newly_applied: Vec::new(),
             reported: Reported::default(),
             proposals: 0,
@@ -74,7 +74,7 @@ impl Member {
     /// Returns the state of the node in a diagram.
     pub(super) fn describe(&self) -> String {
         let NodeState { role, term, commit } = self.state();
-        let log = convert::entries(self.core.log());
+        let log = (self.read_log)(&self.core);
 
         if log.is_empty() && commit == 0 {
             format!("{role:?} t{term}")
@@ -113,15 +113,13 @@ impl Member {
 
     /// Records the entries to apply among `outputs`.
     pub(super) fn record(&mut self, outputs: &[RaftOutput<u32>]) {
-        let applied = convert::applied_entries(outputs);
-        self.applied_count += applied.len();
-        self.newly_applied.extend(applied);
+        self.newly_applied.extend(convert::applied_entries(outputs));
     }
 
     /// Returns the changes since the last report, if any. `node` is the index of this member.
     pub(super) fn report(&mut self, node: NodeIndex) -> Option<NodeUpdate> {
         let state = self.state();
-        let log = convert::entries(self.core.log());
+        let log = (self.read_log)(&self.core);
         let applied = std::mem::take(&mut self.newly_applied);
         self.reported.update(node, state, log, applied)
     }

@@ -24,7 +24,7 @@ impl Cluster {
 
         if let Some(leader) = self.await_leader(&inside, reach) {
             self.propose(leader, value);
-            self.replicate_until_applied(leader, &inside, reach);
+            self.replicate_until_applied(leader, value, &inside, reach);
         }
 
         self.network.heal();
@@ -57,13 +57,11 @@ impl Cluster {
             .find(|&node| self.is_leader(node) && term_of(node) == highest_term)
     }
 
-    /// Sends heartbeats until all `nodes` have applied the whole log of `leader`, or gives up.
-    fn replicate_until_applied(&mut self, leader: NodeIndex, nodes: &[NodeIndex], reach: NodeSet) {
-        let log_length = self.member(leader).core.log().len();
-
-        for _ in 0..PATIENCE * (log_length + SPARE_HEARTBEATS) {
-            let is_applied = nodes.iter().all(|node| self.member(*node).applied_count >= log_length);
-            if is_applied {
+    /// Sends heartbeats until all `nodes` have applied the command `value`, or gives up.
+    fn replicate_until_applied(&mut self, leader: NodeIndex, value: u32, nodes: &[NodeIndex], reach: NodeSet) {
+        for _ in 0..PATIENCE * (self.last_command as usize + SPARE_HEARTBEATS) {
+            let last_applied = |node| self.member(node).newly_applied.last().map(|entry| entry.value);
+            if nodes.iter().all(|&node| last_applied(node) == Some(value)) {
                 break;
             }
 

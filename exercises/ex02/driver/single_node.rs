@@ -3,15 +3,19 @@
 use ex02::{
     AppendEntriesRequest, AppendEntriesResponse, RaftCore, RaftOutput, RequestVoteRequest, RequestVoteResponse,
 };
-use ex02_protocol::{AppendRequest, AppendResponse, Config, Peer, Position, Role, VoteResponse};
+use ex02_protocol::{AppendRequest, Config, Entry, Peer, Position, Role, VoteResponse};
+use runner::collections::VecMap;
 
 use super::convert;
 
 /// A node, and the results of its last calls.
 pub(super) struct SingleNode {
     pub(super) core: RaftCore<u32>,
-    /// The IDs of all nodes. The statement leaves open what a response of another node does.
-    cluster: Vec<u64>,
+    config: Config,
+    /// The number of commands that were proposed to the node.
+    pub(super) proposals: usize,
+    /// The latest unanswered heartbeat or retry to each follower.
+    requests: VecMap<Peer, AppendRequest>,
     /// The outputs of the last call.
     pub(super) outputs: Vec<RaftOutput<u32>>,
 }
@@ -19,7 +23,9 @@ pub(super) struct SingleNode {
 impl SingleNode {
     pub(super) fn new(config: Config) -> Self {
         Self {
-            cluster: config.cluster.clone(),
+            config: config.clone(),
+            proposals: 0,
+            requests: VecMap::new(),
             core: RaftCore::new(convert::raft_config(config)),
             outputs: Vec::new(),
         }
@@ -50,14 +56,14 @@ impl SingleNode {
 
     /// Delivers the response to a vote request, if its sender belongs to the cluster.
     pub(super) fn receive_vote_response(&mut self, from: Peer, term: u64, vote_granted: bool) {
-        if self.cluster.contains(&from) {
+        if self.config.cluster.contains(&from) {
             let response = RequestVoteResponse { term, vote_granted };
             self.outputs = self.core.handle_request_vote_response(from, response);
         }
     }
 
     /// Delivers an `AppendEntries`.
-    pub(super) fn receive_append(&mut self, request: AppendRequest) -> AppendResponse {
+    pub(super) fn receive_append(&mut self, request: AppendRequest) -> AppendEntriesResponse {
         let (response, outputs) = self.core.handle_append_entries(AppendEntriesRequest {
             term: request.term,
             leader_id: request.leader,
@@ -68,35 +74,73 @@ impl SingleNode {
         });
 
         self.outputs = outputs;
-        AppendResponse {
-            term: response.term,
-            success: response.success,
+        response
+    }
+
+    pub(super) fn fire_heartbeat_timer(&mut self) {
+        self.outputs = self.core.on_heartbeat_timeout();
+        self.record_requests();
+    }
+
+    fn record_requests(&mut self) {
+        for sent in convert::appends_sent(&self.outputs) {
+            self.requests.insert(sent.target, sent.request);
         }
     }
 
-    /// Delivers the response to an `AppendEntries`, if its sender belongs to the cluster.
+    /// Delivers the response to an `AppendEntries`, if its sender belongs to the cluster. The leader
+    /// of `term` may read the hints, so a follower of the submission writes that leader's response.
     pub(super) fn receive_append_response(&mut self, from: Peer, term: u64, success: bool) {
-        if self.cluster.contains(&from) {
-            let response = response_without_hints(term, success);
-            self.outputs = self.core.handle_append_entries_response(from, response);
-        }
-    }
-
-    /// Fires the heartbeat timer and delivers the success of `follower`, if the follower belongs to
-    /// the cluster. Repeats both calls for each entry, and keeps all outputs.
-    pub(super) fn replicate_to(&mut self, follower: Peer) {
-        if !self.cluster.contains(&follower) {
-            return;
-        }
+        let is_leader = convert::role(self.core.state()) == Role::Leader;
+        let response = if is_leader && self.core.current_term() == term {
+            self.ask_follower(from, term, success)
+        } else {
+            Some(response_without_hints(term, success))
+        };
 
         self.outputs.clear();
-        for _ in 0..=self.core.log().len() {
-            self.outputs.extend(self.core.on_heartbeat_timeout());
-
-            let success = response_without_hints(self.core.current_term(), true);
-            self.outputs
-                .extend(self.core.handle_append_entries_response(follower, success));
+        if let Some(response) = response
+            && self.config.cluster.contains(&from)
+        {
+            self.outputs = self.core.handle_append_entries_response(from, response);
+            self.record_requests();
         }
+    }
+
+    /// Returns the response of a new node `id` to its latest request of `term`. For a `success`, the
+    /// node first gets a log that matches. Returns `None` if there is no such response.
+    fn ask_follower(&mut self, id: Peer, term: u64, success: bool) -> Option<AppendEntriesResponse> {
+        let request = self.requests.remove(&id).filter(|request| request.term == term)?;
+        let config = self.config.clone();
+        let mut follower = Self::new(Config { id, ..config });
+
+        if success {
+            let Position { index: last, term } = request.prev;
+            let entries = (1..=last).map(|index| Entry { index, term, value: 0 }).collect();
+            follower.receive_append(AppendRequest {
+                prev: Position::START,
+                entries,
+                commit: 0,
+                ..request
+            });
+        }
+
+        let response = follower.receive_append(request);
+        (response.success == success).then_some(response)
+    }
+
+    /// Fires the heartbeat timer and delivers the success of `follower`. Repeats both calls for each
+    /// proposal, and keeps all outputs.
+    pub(super) fn replicate_to(&mut self, follower: Peer) {
+        let mut outputs = Vec::new();
+        for _ in 0..=self.proposals {
+            self.fire_heartbeat_timer();
+            outputs.append(&mut self.outputs);
+
+            self.receive_append_response(follower, self.core.current_term(), true);
+            outputs.append(&mut self.outputs);
+        }
+        self.outputs = outputs;
     }
 }
 

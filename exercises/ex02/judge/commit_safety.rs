@@ -1,14 +1,12 @@
 //! The safety of the entries that a cluster commits and applies under faults, after figure 3 of the
 //! Raft paper.
 
-use ex02_protocol::{Entry, Role, Script};
+use ex02_protocol::{Entry, Role, Script, Step};
 use judge::{Case, PropertyRunner, Verdict, Violation};
-use proptest::prelude::*;
 
 use crate::judge::cluster::{Change, Transition, for_each_change, for_each_transition};
 use crate::judge::progress::Milestone;
 use crate::judge::safety::{MANY_SCHEDULES, SCHEDULES, check_schedules};
-use crate::judge::schedules::{FAULTS_END, any_cluster_size, reelection, schedule};
 use crate::judge::search;
 
 /// R9: a committed entry is in the log of every leader of a later term.
@@ -25,6 +23,11 @@ struct Committed {
 }
 
 fn leaders_are_complete(case: &Case<'_, Script>) -> Result<(), Violation> {
+    // Shrinking can remove the step that reveals the logs.
+    if !matches!(case.steps().nth(1), Some((_, Step::watch_logs {}, _))) {
+        return Ok(());
+    }
+
     let mut committed = Vec::new();
 
     for_each_transition(case, |transition| {
@@ -125,11 +128,9 @@ fn check_applied(at: usize, change: &Change<'_>, first_applied: &mut Vec<FirstAp
 
 /// R9, R8: a committed entry is in the logs of a majority.
 pub fn committed_entries_are_stored_on_a_majority(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = prop_oneof![3 => schedule(any_cluster_size()).boxed(), 1 => reelection().boxed()];
-
-    property.epilogue(FAULTS_END).cases(SCHEDULES);
-    let verdict = property.forall(scripts, |case| for_each_transition(case, check_majority_holds_commits));
-    property.require_progress(verdict, Milestone::Commit.progress())
+    check_schedules(property, SCHEDULES, Milestone::Commit, |case| {
+        for_each_transition(case, check_majority_holds_commits)
+    })
 }
 
 /// For each node that has advanced its commit index, requires that a majority has the same entry at

@@ -1,10 +1,10 @@
 //! Checks of the entries that a single leader commits.
 
 use ex02_protocol::{Script, Step, steps::*};
-use judge::{PropertyRunner, Verdict, assuming, matches_reference};
+use judge::{PropertyRunner, Verdict, assuming, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
 
-use crate::judge::comparison::{check_fixed, matches_except_refusals};
+use crate::judge::comparison::{check_fixed, matches_except_refusals, unless_leader_steps_down};
 use crate::judge::generators::{
     alone, any_committed_query, any_peer, any_proposal, any_size, any_slot, new_leader, starting_with, with_query,
 };
@@ -17,24 +17,20 @@ const CASES: u32 = 192;
 
 /// R8: a leader commits and applies the highest entry of its term that a majority holds.
 pub fn a_leader_commits_what_a_majority_holds(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts_from_an_empty_log = acknowledged_proposals();
+    let matches_if_valid = assuming(has_one_valid_election, unless_leader_steps_down(matches_reference));
+    let leader_never_commits = shrink::never([acknowledgements_in_turn(2, 1)]);
 
     let queries = [commit(NODE), applied_entries(NODE), committed(NODE, 3)];
     let match_index_outlives_its_term = observed(replication::leading_twice, &queries);
 
-    let mut majority_is_miscalculated = Vec::new();
-    for size in [2, 6, 7] {
-        majority_is_miscalculated.push(acknowledgements_in_turn(size, 2));
-    }
+    let majority_is_miscalculated = vec![acknowledgements_in_turn(6, 2), acknowledgements_in_turn(7, 2)];
     let long_log_is_committed_in_part = vec![acknowledgements_in_turn(4, LONG_LOG)];
     let large_scripts = [majority_is_miscalculated, long_log_is_committed_in_part].concat();
 
     property
         .cases(CASES)
-        .forall(
-            scripts_from_an_empty_log,
-            assuming(has_one_valid_election, matches_reference),
-        )
+        .forall(acknowledged_proposals(), matches_if_valid)
+        .and_then(|| property.every(leader_never_commits, matches_reference))
         .and_then(|| check_fixed(property, match_index_outlives_its_term, matches_except_refusals))
         .and_then(|| check_fixed(property, large_scripts, matches_reference))
 }

@@ -112,6 +112,21 @@ fn check_leadership(model: &Model, event: &Event<'_>) -> Result<(), Violation> {
     Ok(())
 }
 
+/// R11: a refused vote that leaves the term unchanged does not restart the election timer.
+pub fn refused_vote_does_not_reset_the_election_timer(property: &mut PropertyRunner<Script>) -> Verdict {
+    check_rule(property, check_refusal, &[])
+}
+
+/// Rejects a timer after a refused vote, except in a new term, where etcd restarts the timer too.
+fn check_refusal(_: &Model, event: &Event<'_>) -> Result<(), Violation> {
+    let Event { at, before, after, .. } = *event;
+    if after.reply == Reply::Vote(false) && after.term == before.term && after.sets_election_timer {
+        let actual = "a ScheduleElectionTimeout, so a refused candidate delays the next election";
+        return Err(Violation::new(at, "the election timer keeps running", actual));
+    }
+    Ok(())
+}
+
 /// R14: a leader always has a heartbeat scheduled, and any other node an election timeout, also
 /// after it steps down.
 pub fn node_always_has_a_running_timer(property: &mut PropertyRunner<Script>) -> Verdict {

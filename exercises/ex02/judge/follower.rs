@@ -1,15 +1,15 @@
 //! Checks of a single follower. Generated requests come from successive leaders, in any order.
 
-use ex02_protocol::{AppendRequest, Part, Position, Reply, Script, Size, Step, steps::*};
+use ex02_protocol::{AppendRequest, Position, Reply, Script, Size, Step, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 use crate::judge::NODE;
 use crate::judge::comparison::{check_fixed, equal_except_refusals, is_current_append};
-use crate::judge::generators::{any_append, any_slot, granted_vote, starting_with, with_query};
+use crate::judge::generators::{any_append, any_slot, starting_with, with_query};
 use crate::judge::inspection::{check_rule, inspected_scenario};
 use crate::judge::model::{Event, Model, log_contains, term_at};
-use crate::judge::scenarios::{observe, observed, replication};
+use crate::judge::scenarios::{observed, replication};
 
 /// The `leader_commit` of a check that is not about commitment.
 const NO_COMMIT: u64 = 0;
@@ -76,39 +76,16 @@ pub fn follower_accepts_the_sender_of_append_entries_as_leader(property: &mut Pr
     let scripts = any_slot().prop_flat_map(|slot| {
         let query = select(vec![leader(slot), state(slot), term(slot)]);
         let append = with_query(any_append(slot, NO_COMMIT), query);
-        let event = prop_oneof![3 => append, 1 => Just(vec![election_timeout(slot)])];
+        let late_rival = vec![request_vote(slot, 4, 1, Position::START), leader(slot)];
+        let event = prop_oneof![3 => append, 1 => Just(late_rival), 1 => Just(vec![election_timeout(slot)])];
         starting_with(vec![start(slot, Size::Five)], vec(event, 1..12))
     });
 
-    let mut fixed = observed(replication::following, &[leader(NODE)]);
-    fixed.push(election_message_clears_the_leader());
+    let fixed = observed(replication::following, &[leader(NODE)]);
 
     property
         .forall(scripts, follows_the_expected_leader)
         .and_then(|| check_fixed(property, fixed, follows_the_expected_leader))
-}
-
-/// Returns a script in which a candidate hears from the leader of its term, and then gets election
-/// messages of the same or a stale term.
-fn election_message_clears_the_leader() -> Vec<Step> {
-    const TERM: u64 = 2;
-    const RIVAL: u64 = 4;
-    const VOTER: u64 = 5;
-
-    let first_entry = Part {
-        count: 1,
-        ..Part::whole_log(TERM)
-    };
-    let messages = vec![
-        append(NODE, first_entry),
-        request_vote(NODE, RIVAL, TERM, Position::START),
-        request_vote(NODE, RIVAL, TERM - 1, Position::START),
-        granted_vote(NODE, VOTER, TERM),
-    ];
-
-    let mut script = vec![start(NODE, Size::Five), election_timeout(NODE), election_timeout(NODE)];
-    script.extend(observe(messages, &[state(NODE), leader(NODE)]));
-    script
 }
 
 /// Compares with the reference, but ignores refusals, and ignores `leader_id` while no leader is

@@ -10,7 +10,7 @@ use crate::judge::generators::{
     any_proposal, any_size, any_slot, new_candidate, new_follower, new_leader, refused_vote,
 };
 use crate::judge::preconditions::has_one_valid_election;
-use crate::judge::scenarios::{elections, observed, replication};
+use crate::judge::scenarios::{observed, replication};
 
 /// The number of generated scripts per check.
 const CASES: u32 = 192;
@@ -48,19 +48,13 @@ pub fn propose_appends_only_on_a_leader(property: &mut PropertyRunner<Script>) -
 /// R7: on a heartbeat timeout, a leader sends `AppendEntries` to every other node, and other nodes
 /// send none.
 pub fn only_a_leader_sends_heartbeats(property: &mut PropertyRunner<Script>) -> Verdict {
-    const UNANSWERED_HEARTBEATS: usize = 2;
     let heartbeat = |slot| vec![heartbeat_timeout(slot), appends_sent(slot)];
 
     let scripts = any_slot()
         .prop_flat_map(|slot| (node_in_any_role(slot), Just(heartbeat(slot))))
         .prop_map(|(node, heartbeat)| [node, heartbeat].concat());
 
-    let up_to_date_follower_is_skipped = observed(replication::leading_twice, &heartbeat(NODE));
-    let mut silent_follower_is_skipped = elections::unanimous_election(5);
-    for _ in 0..UNANSWERED_HEARTBEATS {
-        silent_follower_is_skipped.extend(heartbeat(NODE));
-    }
-    let fixed = [up_to_date_follower_is_skipped, vec![silent_follower_is_skipped]].concat();
+    let fixed = observed(replication::leading_twice, &heartbeat(NODE));
 
     property
         .cases(CASES)

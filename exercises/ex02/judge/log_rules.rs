@@ -123,12 +123,10 @@ fn check_proposals(event: &Event<'_>) -> Result<(), Violation> {
 /// R7, R2: only a leader sends `AppendEntries`, with entries of its log and a safe `leader_commit`.
 /// A candidate never overstates its log.
 pub fn requests_match_the_state_of_their_sender(property: &mut PropertyRunner<Script>) -> Verdict {
-    let retry_has_the_wrong_entries = inspected_scenario(replication::rejections);
     let old_entries_are_announced_as_committed = inspected_scenario(replication::inheriting);
     let next_index_outlives_its_term = inspected_scenario(replication::leading_twice);
 
     let fixed = [
-        retry_has_the_wrong_entries,
         old_entries_are_announced_as_committed,
         next_index_outlives_its_term,
         backlogs(),

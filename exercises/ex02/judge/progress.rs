@@ -51,8 +51,8 @@ fn recovers(case: &Case<'_, Script>) -> Result<(), Violation> {
     })
 }
 
-/// Requires that one of the `connected` nodes leads, that its log ends in the last command, and
-/// that all `connected` nodes have applied that log.
+/// Requires that one of the `connected` nodes leads and has applied the last command, and
+/// that all `connected` nodes have applied the same entries.
 fn check_recovery(transition: &Transition<'_>, connected: NodeSet) -> Result<(), Violation> {
     let at = transition.at;
 
@@ -68,15 +68,15 @@ fn check_recovery(transition: &Transition<'_>, connected: NodeSet) -> Result<(),
         return Err(Violation::new(at, "a leader", "no node is elected"));
     };
 
-    let last_command = leader.log.last().map(|entry| entry.value);
+    let last_command = leader.applied.last().map(|entry| entry.value);
     if last_command != Some(LAST_COMMAND) {
-        let expected = format!("command {LAST_COMMAND} at the end of the leader's log");
-        return Err(Violation::new(at, expected, Entries(&leader.log)));
+        let expected = format!("the leader applies command {LAST_COMMAND} last");
+        return Err(Violation::new(at, expected, Entries(&leader.applied)));
     }
 
     for (name, node) in &nodes {
-        if node.applied != leader.log {
-            let expected = format!("every connected node applies {}", Entries(&leader.log));
+        if node.applied != leader.applied {
+            let expected = format!("every connected node applies {}", Entries(&leader.applied));
             let actual = format!("{name} has applied {}", Entries(&node.applied));
             return Err(Violation::new(at, expected, actual));
         }
@@ -99,7 +99,7 @@ impl Milestone {
     /// Returns the requirement that five new nodes without faults reach this milestone, as R10
     /// says.
     pub fn progress(self) -> Progress<'static, Script> {
-        let script = [cluster(Size::Five), heal(reaching_all(5), 1)];
+        let script = [cluster(Size::Five), watch_logs(), heal(reaching_all(5), 1)];
         Progress::checked_by(&script, move |case| {
             for_each_transition(case, |transition| self.check(transition))
         })

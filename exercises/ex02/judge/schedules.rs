@@ -4,7 +4,7 @@ use ex02_protocol::{NodeIndex, NodeSet, Size, Step, steps::*};
 use judge::Epilogue;
 use proptest::{bool::weighted, collection::vec, option, prelude::*, sample::subsequence};
 
-use crate::judge::{N1, N2, N3, N4, N5, reaching, reaching_all};
+use crate::judge::{reaching, reaching_all};
 
 /// The command of the proposal after all faults, which no schedule has.
 pub const LAST_COMMAND: u32 = 1000;
@@ -32,7 +32,7 @@ pub fn any_cluster_size() -> impl Strategy<Value = Size> {
 /// Generates a schedule: a new cluster, and a series of candidacies.
 pub fn schedule(size: impl Strategy<Value = Size>) -> impl Strategy<Value = Vec<Step>> {
     let candidacies = size.prop_flat_map(|size| (Just(size), vec(candidacy(size.nodes()), 2..9)));
-    candidacies.prop_map(|(size, candidacies)| [vec![cluster(size)], candidacies.concat()].concat())
+    candidacies.prop_map(|(size, candidacies)| [vec![cluster(size), watch_logs()], candidacies.concat()].concat())
 }
 
 /// Generates the election timeout of one of the `nodes`, and the events that follow. Sometimes the
@@ -94,28 +94,4 @@ fn any_event(nodes: u8, leader: NodeIndex) -> impl Strategy<Value = Step> {
         1 => (any_node(), any_node()).prop_map(|(from, to)| delay(from, to)),
         1 => (any_node(), any_reach(nodes)).prop_map(|(node, reach)| campaign(node, reach)),
     ]
-}
-
-/// Generates schedules in which a leader is deposed, loses entries and is elected again.
-pub fn reelection() -> impl Strategy<Value = Vec<Step>> {
-    let entry_counts = (2..=4_usize).prop_flat_map(|lost| (Just(lost), 1..lost));
-    entry_counts.prop_map(|(lost, replacing)| old_match_index_counts(lost, replacing))
-}
-
-/// Returns a schedule in which n1 replicates `lost` entries to n2 alone. n3 replaces these entries
-/// by fewer `replacing` entries. Then n1 leads again and refills its log, of which n2 has nothing.
-fn old_match_index_counts(lost: usize, replacing: usize) -> Vec<Step> {
-    let mut steps = vec![cluster(Size::Five), campaign(N1, reaching(&[N1, N2, N3, N4, N5]))];
-    steps.extend(vec![propose(N1); lost]);
-    steps.push(replicate(N1, reaching(&[N2])));
-
-    steps.push(campaign(N3, reaching(&[N4, N5])));
-    steps.extend(vec![propose(N3); replacing]);
-    steps.push(replicate(N3, reaching(&[N1])));
-
-    // A slow leader needs one heartbeat for each entry to repair the log of n4.
-    steps.push(campaign(N1, reaching(&[N4, N5])));
-    steps.extend(vec![propose(N1); lost - replacing]);
-    steps.extend(vec![replicate(N1, reaching(&[N4])); lost + 1]);
-    steps
 }

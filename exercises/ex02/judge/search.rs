@@ -46,7 +46,12 @@ fn election_moves(node: NodeIndex, role: Role) -> Vec<Vec<Step>> {
 
 /// Explores elections and replication among three nodes whose logs differ.
 pub fn explore_replication(property: &mut PropertyRunner<Script>, holds: Property) -> Verdict {
-    let first_entry = vec![cluster(Size::Three), campaign(N1, reaching(&[N2, N3])), propose(N1)];
+    let first_entry = vec![
+        cluster(Size::Three),
+        watch_logs(),
+        campaign(N1, reaching(&[N2, N3])),
+        propose(N1),
+    ];
 
     // Figure 8 of the paper: n1 leads again, while n3 holds a newer entry at index 1.
     let old_entry_reaches_a_majority = vec![

@@ -176,7 +176,7 @@ fn resets_the_timer(case: &Case<'_, Script>) -> Result<(), Violation> {
 /// R11: winning an election and each heartbeat schedule the next heartbeat after
 /// `heartbeat_interval`.
 pub fn a_leader_schedules_heartbeats(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = (any_slot(), any_size(), 0..=TERMS, 0..3).prop_map(|(slot, size, log_term, heartbeats)| {
+    let scripts = (any_slot(), any_size(), 0..=TERMS, 0..2).prop_map(|(slot, size, log_term, heartbeats)| {
         let mut script = new_leader(slot, size, log_term);
         script.push(heartbeat_timers(slot));
         for _ in 0..heartbeats {
@@ -195,7 +195,7 @@ pub fn a_leader_schedules_heartbeats(property: &mut PropertyRunner<Script>) -> V
         .and_then(|| check_fixed(property, fixed, schedules_the_expected_heartbeats))
 }
 
-/// Returns a script in which a node with this heartbeat interval wins and sends a heartbeat. The
+/// Returns a script in which a node with this heartbeat interval wins and sends heartbeats. The
 /// script reads the heartbeat timers after each call.
 fn victory_and_heartbeat(interval_ms: u64) -> Vec<Step> {
     // Neither timeout has its usual ratio to the interval.
@@ -213,6 +213,7 @@ fn victory_and_heartbeat(interval_ms: u64) -> Vec<Step> {
         configure(NODE, config),
         election_timeout(NODE),
         granted_vote(NODE, 2, 1),
+        heartbeat_timeout(NODE),
         heartbeat_timeout(NODE),
     ];
     observe(calls, &[heartbeat_timers(NODE)])

@@ -22,7 +22,7 @@ pub enum Call {
     Append(Part),
     /// `handle_append_entries` with an explicit request.
     Deliver(AppendRequest),
-    /// `handle_append_entries_response`, without hints.
+    /// `handle_append_entries_response`, as in the step `append_response`.
     AppendResponse { from: Peer, term: u64, success: bool },
     /// `handle_append_entries_response` with a success of the node's current term.
     Acknowledge { from: Peer },

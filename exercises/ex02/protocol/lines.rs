@@ -104,15 +104,12 @@ pub fn call(slot: Slot, call: &Call) -> String {
 pub fn acknowledged(slot: Slot, from: Peer) -> String {
     let heartbeat = call(slot, &Call::HeartbeatTimeout);
     let response = call(slot, &Call::Acknowledge { from });
-    format!(
-        "for _ in 0..={}.log().len() {{ {heartbeat} {response} }}",
-        variable(slot)
-    )
+    format!("for _ in 0..=proposals {{ {heartbeat} {response} }}")
 }
 
-/// Renders the delivery of a response without hints. `term` is a Rust expression.
+/// Renders the delivery of a response. `term` is a Rust expression.
 fn append_response(node: &str, from: Peer, term: &str, success: bool) -> String {
-    let fields = format!("term: {term}, success: {success}, conflict_index: None, conflict_term: None");
+    let fields = format!("term: {term}, success: {success}, ..hints_of_your_follower");
     format!("{node}.handle_append_entries_response({from}, AppendEntriesResponse {{ {fields} }});")
 }
 

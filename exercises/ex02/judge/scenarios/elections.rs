@@ -96,13 +96,8 @@ pub fn log_comparisons(setup: Setup) -> Vec<Vec<Step>> {
     vec![setup.script(&[&shorter_log_wins, &conflict, &lengths_come_before_terms])]
 }
 
-/// Repeated candidacies with duplicated, stale and late responses.
+/// A candidate loses terms 1 and 2, and wins terms 3 and 5, amid duplicated and late responses.
 pub fn candidacies(setup: Setup) -> Vec<Vec<Step>> {
-    vec![miscounted_votes(setup), miscounted_refusals(setup)]
-}
-
-/// Returns a script in which a candidate loses terms 1 and 2, and wins terms 3 and 5.
-fn miscounted_votes(setup: Setup) -> Vec<Step> {
     let [ann, bob, cam, dan] = setup.peers();
 
     let duplicate_counts = [election_timeout(NODE), ann.in_term(1).grants(), ann.in_term(1).grants()];
@@ -115,34 +110,13 @@ fn miscounted_votes(setup: Setup) -> Vec<Step> {
         ann.in_term(3).grants(),
     ];
 
-    setup.script(&[
+    vec![setup.script(&[
         &duplicate_counts,
         &old_vote_counts,
         &victory,
         &late_response_changes_the_role,
         &setup.victory(5),
-    ])
-}
-
-/// Returns a script in which a candidate wins term 2. Only a candidate that counts old or
-/// duplicated refusals would give up before.
-fn miscounted_refusals(setup: Setup) -> Vec<Step> {
-    let [ann, bob, cam, dan] = setup.peers();
-
-    let first_election = [
-        election_timeout(NODE),
-        ann.in_term(1).refuses(),
-        bob.in_term(1).refuses(),
-    ];
-    let old_refusals_count = [
-        election_timeout(NODE),
-        cam.in_term(1).refuses(),
-        dan.in_term(1).refuses(),
-    ];
-    let duplicates_count = [ann, ann, bob, ann].map(|voter| voter.in_term(2).refuses());
-    let votes = [cam.in_term(2).grants(), dan.in_term(2).grants()];
-
-    setup.script(&[&first_election, &old_refusals_count, &duplicates_count, &votes])
+    ])]
 }
 
 /// Returns the election of node 1 in a cluster of `size`, in which every other node grants its

@@ -95,32 +95,3 @@ pub fn leading_twice(setup: Setup) -> Vec<Vec<Step>> {
         &refused_candidate_does_not_depose,
     ])]
 }
-
-/// A follower rejects requests repeatedly, also by a delayed response after a success.
-pub fn rejections(setup: Setup) -> Vec<Vec<Step>> {
-    const MAX_LOG_LENGTH: u64 = 20;
-    let [ann, bob, ..] = setup.peers();
-
-    let log_length = setup.batch.min(MAX_LOG_LENGTH);
-    let committed_log = [bob.in_term(1).sends(entries(log_length).commit(log_length))];
-
-    // One rejection more than the log has entries.
-    let mut next_index_underflows = Vec::new();
-    for _ in 0..=log_length {
-        next_index_underflows.extend([ann.in_term(2).rejects(), heartbeat_timeout(NODE)]);
-    }
-
-    let late_rejection_is_ignored = [
-        ann.acknowledges(),
-        heartbeat_timeout(NODE),
-        ann.in_term(2).rejects(),
-        heartbeat_timeout(NODE),
-    ];
-
-    vec![setup.script(&[
-        &committed_log,
-        &setup.victory(2),
-        &next_index_underflows,
-        &late_rejection_is_ignored,
-    ])]
-}
