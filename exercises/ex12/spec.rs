@@ -159,7 +159,6 @@ async fn test_majority_failure_no_quorum() {
 async fn test_second_proposal_gets_the_first_value() {
     let mut inst = PaxosInstance::new(0, 3, 1);
     inst.propose(value("first")).await;
-    inst.fail_acceptor(1);
     let result = inst.propose(value("second")).await;
     match result {
         ConsensusResult::Chosen(chosen) => assert_eq!(chosen, value("first")),

@@ -16,7 +16,7 @@ const PROMPT_LEARNER: RoleIndex = 0;
 const VALUES_PER_PROPOSER: ValueId = 100;
 
 /// Roles and the network between them.
-pub struct Cluster {
+pub(super) struct Cluster {
     acceptors: Vec<Acceptor>,
     proposers: Vec<ProposerState>,
     learners: Vec<Learner>,
@@ -49,7 +49,7 @@ impl ProposerState {
 
 impl Cluster {
     /// Creates the roles of a cluster with this many `acceptors`.
-    pub fn new(acceptors: usize) -> Self {
+    pub(super) fn new(acceptors: usize) -> Self {
         Self {
             acceptors: (0..acceptors as u64).map(Acceptor::new).collect(),
             proposers: (0..PROPOSERS as u64).map(ProposerState::new).collect(),
@@ -60,17 +60,17 @@ impl Cluster {
     }
 
     /// Returns the events since the last call.
-    pub fn take_events(&mut self) -> Events {
+    pub(super) fn take_events(&mut self) -> Events {
         std::mem::take(&mut self.events)
     }
 
     /// Runs phase 1 with the acceptors of `reach`, of which only `back` get their reply through.
-    pub fn campaign(&mut self, proposer: RoleIndex, reach: AcceptorSet, back: AcceptorSet) {
+    pub(super) fn campaign(&mut self, proposer: RoleIndex, reach: AcceptorSet, back: AcceptorSet) {
         self.broadcast_prepare(proposer % PROPOSERS, reach, back);
     }
 
     /// Runs phase 2 with the acceptors of `reach`, if the proposer has ever prepared.
-    pub fn offer(&mut self, proposer: RoleIndex, reach: AcceptorSet) {
+    pub(super) fn offer(&mut self, proposer: RoleIndex, reach: AcceptorSet) {
         let proposer = proposer % PROPOSERS;
         if self.proposers[proposer].has_prepared {
             self.broadcast_accept(proposer, reach);
@@ -78,7 +78,7 @@ impl Cluster {
     }
 
     /// Delivers the `Prepare` messages in flight from `proposer` to `acceptor`, oldest first.
-    pub fn deliver_late_prepares(&mut self, proposer: RoleIndex, acceptor: RoleIndex) {
+    pub(super) fn deliver_late_prepares(&mut self, proposer: RoleIndex, acceptor: RoleIndex) {
         let proposer = proposer % PROPOSERS;
         let acceptor = acceptor % self.acceptors.len();
 
@@ -93,7 +93,7 @@ impl Cluster {
 
     /// Delivers the replies in flight from `acceptor` to `proposer`. If there are none, delivers
     /// the last reply again.
-    pub fn deliver_late_replies(&mut self, proposer: RoleIndex, acceptor: RoleIndex) {
+    pub(super) fn deliver_late_replies(&mut self, proposer: RoleIndex, acceptor: RoleIndex) {
         let proposer = proposer % PROPOSERS;
         let acceptor = acceptor % self.acceptors.len();
 
@@ -110,7 +110,7 @@ impl Cluster {
     }
 
     /// Delivers the `Accept` messages in flight from `proposer` to `acceptor`, oldest first.
-    pub fn deliver_late_accepts(&mut self, proposer: RoleIndex, acceptor: RoleIndex) {
+    pub(super) fn deliver_late_accepts(&mut self, proposer: RoleIndex, acceptor: RoleIndex) {
         let proposer = proposer % PROPOSERS;
         let acceptor = acceptor % self.acceptors.len();
 
@@ -125,7 +125,7 @@ impl Cluster {
 
     /// Tells `learner` of all acceptances of `acceptor`. The newest comes first, since their order
     /// must not matter.
-    pub fn notify(&mut self, learner: RoleIndex, acceptor: RoleIndex) {
+    pub(super) fn notify(&mut self, learner: RoleIndex, acceptor: RoleIndex) {
         let learner = learner % LEARNERS;
         let acceptor = acceptor % self.acceptors.len();
 
@@ -139,7 +139,7 @@ impl Cluster {
 
     /// Leaves `proposer` alone with the acceptors of `reach` until a majority accepts, for at most
     /// [`ATTEMPTS`] proposals. These acceptors then notify every learner.
-    pub fn stabilize(&mut self, proposer: RoleIndex, reach: AcceptorSet) {
+    pub(super) fn stabilize(&mut self, proposer: RoleIndex, reach: AcceptorSet) {
         let proposer = proposer % PROPOSERS;
         let total = self.acceptors.len();
 

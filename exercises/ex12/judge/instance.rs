@@ -2,18 +2,37 @@
 
 use std::ops::RangeInclusive;
 
-use ex12_protocol::{EMPTY, Number, Script, Step, steps::*};
-use judge::{PropertyRunner, Verdict};
+use ex12_protocol::{EMPTY, Number, Response, Script, Step, Vote, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure, shrink};
 use proptest::{collection::vec, prelude::*, sample::subsequence};
 
+use crate::judge::histories::proposer::{FAR_AHEAD, rival_number};
 use crate::judge::histories::{acceptor_subsets, bare_majority, role_ids};
 use crate::judge::model::instance::{Rule, obeys};
 use crate::judge::progress;
 
-/// R7: if a majority of acceptors is up, the first proposed value is chosen.
+/// The ID of an instance that has rivals. Rivals have lower IDs, so their numbers of round 0 are
+/// below all numbers of the instance.
+const OWN_ID: u64 = 7;
+
+/// R7: if a majority of acceptors is up, the first proposal reaches these acceptors and is chosen.
 pub fn propose_succeeds_with_a_majority(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = (1..=7_usize).prop_flat_map(|total| proposals_between(total, 0..=total - bare_majority(total)));
-    property.cases(128).forall(scripts, obeys(Rule::Termination))
+    let scripts = (1..=7_usize).prop_flat_map(|total| proposals_between(total, 0..=total));
+    let late_rival = rival(0, Number { round: 0, proposer: 1 });
+    let acceptor_is_never_asked = vec![instance(OWN_ID, 1, 1), propose(1), late_rival];
+
+    property
+        .forall(scripts, obeys(Rule::Termination))
+        .and_then(|| property.every(shrink::never([acceptor_is_never_asked]), rejects_rivals))
+}
+
+fn rejects_rivals(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let expected = "Rejected, because the acceptor has promised the instance's higher number";
+    for (at, _, response) in case.steps() {
+        let is_accepted = matches!(response, Response::rival(Some(Vote::Accepted(_))));
+        ensure!(!is_accepted, Violation::new(at, expected, "Accepted"));
+    }
+    Ok(())
 }
 
 /// R7: the chosen value was proposed, and later proposals never return another value, even if
@@ -21,9 +40,12 @@ pub fn propose_succeeds_with_a_majority(property: &mut PropertyRunner<Script>) -
 pub fn chosen_value_never_changes(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (1..=5_usize).prop_flat_map(|total| proposals_between(total, 0..=total - 1));
 
-    let scripts = prop_oneof![scripts, (3..=7_usize).prop_flat_map(proposal_after_rivals)];
+    let with_rivals = (3..=7_usize, 1..=3_u64).prop_flat_map(|(total, rounds)| proposals_after_rivals(total, rounds));
+    let scripts = prop_oneof![1 => scripts, 3 => with_rivals];
 
-    let verdict = property.cases(512).forall(scripts, obeys(Rule::Agreement));
+    let verdict = property.tolerating_panics(&unusual_calls(), |property| {
+        property.cases(768).forall(scripts, obeys(Rule::Agreement))
+    });
     property.require_progress(verdict, progress::instance_chooses())
 }
 
@@ -34,12 +56,19 @@ pub fn propose_fails_without_a_majority(property: &mut PropertyRunner<Script>) -
         (instances(total), lost_majority, vec(proposals(), 1..=4))
             .prop_map(|(creation, failures, proposals)| [vec![creation], failures, proposals].concat())
     });
-    let no_acceptor_is_up = [instance(0, 1, 1), fail(0), propose(1)];
 
-    let verdict = property.tolerating_panics(&[no_acceptor_is_up], |property| {
+    let verdict = property.tolerating_panics(&unusual_calls(), |property| {
         property.cases(128).forall(scripts, obeys(Rule::Majority))
     });
     property.require_progress(verdict, progress::instance_chooses())
+}
+
+/// Returns scripts on which a panic does no harm.
+fn unusual_calls() -> [Vec<Step>; 3] {
+    let only_acceptor_fails_twice = vec![instance(0, 1, 1), fail(0), fail(0), propose(1)];
+    let acceptor_refuses = vec![instance(0, 1, 1), rival(0, rival_number(FAR_AHEAD)), propose(1)];
+    let no_learner = vec![instance(0, 1, 0), propose(1)];
+    [only_acceptor_fails_twice, acceptor_refuses, no_learner]
 }
 
 /// Generates the creation of an instance with `total` acceptors.
@@ -51,10 +80,10 @@ fn proposals() -> impl Strategy<Value = Step> {
     prop_oneof![1 => Just(EMPTY), 4 => 1..9_u64].prop_map(propose)
 }
 
-/// Generates failures of distinct acceptors in any order. `counts` limits the number of failures.
+/// Generates failures in any order, which may be repeated. `counts` limits the failing acceptors.
 fn failures(total: usize, counts: RangeInclusive<usize>) -> impl Strategy<Value = Vec<Step>> {
     let acceptors = acceptor_subsets(total, counts).prop_shuffle();
-    acceptors.prop_map(|acceptors| acceptors.into_iter().map(fail).collect())
+    (acceptors, 1..=2_usize).prop_map(|(acceptors, times)| acceptors.repeat(times).into_iter().map(fail).collect())
 }
 
 /// Generates an instance with `total` acceptors, and proposals of several values, which are
@@ -67,27 +96,23 @@ fn proposals_between(total: usize, failure_counts: RangeInclusive<usize>) -> imp
         .prop_map(|(creation, calls, last_proposal)| [vec![creation], calls, vec![last_proposal]].concat())
 }
 
-/// Generates a proposal to an instance whose acceptors have heard two other proposers. A minority
-/// has accepted the lower number, and a majority the higher number. Some acceptors then fail.
-fn proposal_after_rivals(total: usize) -> impl Strategy<Value = Vec<Step>> {
-    // Rivals use round 0 and lower IDs, so the instance is never refused, whatever its first round.
-    const OWN_ID: u64 = 7;
-
+/// Generates proposals to an instance whose acceptors have heard two other proposals, with rounds
+/// below `rounds`. A minority has accepted the lower number, and a majority the higher number. Some
+/// acceptors then fail.
+fn proposals_after_rivals(total: usize, rounds: u64) -> impl Strategy<Value = Vec<Step>> {
+    let numbers_of = |round| (1..OWN_ID).map(move |proposer| Number { round, proposer });
+    let numbers = subsequence(Vec::from_iter((0..rounds).flat_map(numbers_of)), 2);
     let quorum = bare_majority(total);
-    let rival_ids = subsequence(Vec::from_iter(1..OWN_ID), 2);
     let acceptors = acceptor_subsets(total, quorum..=total).prop_shuffle();
-    let parts = (rival_ids, acceptors, failures(total, 0..=total - quorum), proposals());
+    let failures = failures(total, 0..=total - quorum);
+    let parts = (0..=3_usize, numbers, acceptors, failures, vec(proposals(), 3));
 
-    parts.prop_map(move |(rival_ids, acceptors, failures, proposal)| {
+    parts.prop_map(move |(learners, numbers, acceptors, failures, proposals)| {
         let (majority, minority) = acceptors.split_at(quorum);
-
-        let mut script = vec![instance(OWN_ID, total, 1)];
-        for (proposer, reached) in rival_ids.into_iter().zip([minority, majority]) {
-            let number = Number { round: 0, proposer };
+        let mut script = vec![instance(OWN_ID, total, learners)];
+        for (number, reached) in numbers.into_iter().zip([minority, majority]) {
             script.extend(reached.iter().map(|&acceptor| rival(acceptor, number)));
         }
-        script.extend(failures);
-        script.push(proposal);
-        script
+        [script, failures, proposals].concat()
     })
 }

@@ -26,13 +26,13 @@ pub struct PaxosInstance {
 }
 
 impl PaxosInstance {
-    /// Creates an instance with one proposer. Acceptor and learner IDs start at 0.
+    /// Creates an instance with one proposer. Acceptor IDs start at 0.
     #[must_use]
     pub fn new(proposer_id: u64, num_acceptors: usize, num_learners: usize) -> Self {
         Self {
             proposer: Proposer::new(proposer_id),
             acceptors: (0..num_acceptors as u64).map(Acceptor::new).collect(),
-            learners: (0..num_learners as u64).map(Learner::new).collect(),
+            learners: vec![Learner::default(); num_learners],
             failed: BTreeSet::new(),
         }
     }
@@ -56,12 +56,12 @@ impl PaxosInstance {
         for acceptor in self.acceptors.iter_mut().filter(|it| !self.failed.contains(&it.id)) {
             if let Phase2Message::Accepted { proposal } = acceptor.receive_accept(proposal, value.clone()) {
                 for learner in self.learners.iter_mut().chain([&mut outcome]) {
-                    learner.learn(proposal, value.clone(), acceptor.id);
+                    learner.record(proposal, value.clone(), acceptor.id);
                 }
             }
         }
         outcome
-            .learned_value(total)
+            .chosen_value(total)
             .map_or(ConsensusResult::NoQuorum, ConsensusResult::Chosen)
     }
 

@@ -21,6 +21,11 @@ impl Learner {
 
     /// Records that acceptor `from` accepted a proposal. Duplicates are ignored.
     pub fn learn(&mut self, proposal: ProposalNumber, value: Value, from: u64) {
+        self.record(proposal, value, from);
+    }
+
+    /// Implements [`Self::learn`]. The instance must work while that method is unwritten.
+    pub(crate) fn record(&mut self, proposal: ProposalNumber, value: Value, from: u64) {
         let (_, acceptors) = self.counts.entry(proposal).or_insert((value, BTreeSet::new()));
         acceptors.insert(from);
     }
@@ -32,6 +37,11 @@ impl Learner {
     /// value may still be chosen in that case.
     #[must_use]
     pub fn learned_value(&self, total: usize) -> Option<Value> {
+        self.chosen_value(total)
+    }
+
+    /// Implements [`Self::learned_value`]. The instance must work while that method is unwritten.
+    pub(crate) fn chosen_value(&self, total: usize) -> Option<Value> {
         let chosen = |(_, acceptors): &&(Value, BTreeSet<u64>)| is_majority(acceptors.len(), total);
         self.counts.values().find(chosen).map(|(value, _)| value.clone())
     }

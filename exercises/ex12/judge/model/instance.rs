@@ -107,7 +107,11 @@ impl Model {
     fn violation(&self, at: usize, value_id: ValueId, decision: Decision) -> Violation {
         if self.acceptors.is_majority_up() {
             let expected = Decision::Chosen(self.chosen.unwrap_or(value_id));
-            return Violation::wrong_value(at, expected, decision);
+            if self.from_rivals.is_empty() {
+                return Violation::wrong_value(at, expected, decision);
+            }
+            // After a rival, another design may refuse, or may have adopted a minority's value.
+            return Violation::new(at, format!("{expected:?} or a refusal"), format!("{decision:?}"));
         }
 
         match self.chosen {
