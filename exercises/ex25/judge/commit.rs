@@ -19,7 +19,7 @@ pub fn two_phase_commit_is_atomic(property: &mut PropertyRunner<Script>) -> Verd
 
 /// R2: unless the transaction commits, every participant that votes to commit receives `abort`.
 pub fn two_phase_abort_reaches_all_prepared_participants(property: &mut PropertyRunner<Script>) -> Verdict {
-    check_protocol(property, two_phases, abort_reaches_all)
+    check_protocol(property, two_phases, abort_reaches_all).and_then(|| require_abort(property, two_phases))
 }
 
 /// R3: after a unanimous vote, every participant receives `commit`, even if another `commit` fails.
@@ -39,7 +39,7 @@ pub fn three_phase_commit_is_atomic(property: &mut PropertyRunner<Script>) -> Ve
 
 /// R6: unless the transaction commits, every participant that votes to commit receives `abort`.
 pub fn three_phase_abort_reaches_all_prepared_participants(property: &mut PropertyRunner<Script>) -> Verdict {
-    check_protocol(property, three_phases, abort_reaches_all)
+    check_protocol(property, three_phases, abort_reaches_all).and_then(|| require_abort(property, three_phases))
 }
 
 /// R6: after a unanimous vote, every participant receives `commit`, even if another `commit` fails.
@@ -122,6 +122,12 @@ fn check_zero_timeout(property: &mut PropertyRunner<Script>, protocol: Protocol)
 fn require_commit(property: &mut PropertyRunner<Script>, protocol: Protocol) -> Verdict {
     let script = [protocol(single(MAX_TIMEOUT_MS, vec![Behavior::AGREES; 3]))];
     property.require_progress(Verdict::Passed, Progress::new(&script, "nobody commits", commits))
+}
+
+/// Checks that a refusal prevents the commit. A coordinator that always commits owes no `abort`.
+fn require_abort(property: &mut PropertyRunner<Script>, protocol: Protocol) -> Verdict {
+    let script = vec![protocol(single(MAX_TIMEOUT_MS, vec![voter(Vote::No, 0); 2]))];
+    property.every([script], |case: &Case<'_>| check_executions(case, commit_is_unanimous))
 }
 
 fn commits(response: &Response) -> bool {
