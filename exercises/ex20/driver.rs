@@ -113,10 +113,6 @@ impl Fundamentals for Driver {
         systems::inject(self, failure);
     }
 
-    fn set_state(&mut self, node: Node, state: State) {
-        systems::set_state(self, node, state);
-    }
-
     fn system_traffic(&mut self, times: u16) -> Tally {
         systems::traffic(self, times)
     }

@@ -215,8 +215,6 @@ runner::protocol! {
         fn system(states: Vec<State>) => "let mut system = DistributedSystem {{ nodes: /* from n0: {states:?} */, network }};";
         /// Injects a failure.
         fn inject(failure: Failure) => "system.inject(&FailureMode::{failure:?});";
-        /// Overwrites the state of a node, if the node exists.
-        fn set_state(node: Node, state: State) => "system.nodes[{node}].state = NodeState::{state:?};";
         /// Sends `times` messages from `n0` to `n1`.
         fn system_traffic(times: u16) -> Tally => "/* {times} times */ system.send(\"n0\", \"n1\", number).await";
         /// Returns the states of the nodes.

@@ -45,16 +45,6 @@ pub(super) fn inject(driver: &mut Driver, failure: Failure) {
     }
 }
 
-pub(super) fn set_state(driver: &mut Driver, node: u16, state: State) {
-    let id = name(node);
-    if let Some(node) = current(driver).nodes.iter_mut().find(|node| node.id == id) {
-        node.state = node_state(state);
-    }
-    if trace::is_on() {
-        trace_states(driver);
-    }
-}
-
 /// Traces the states of the nodes. Large systems show only those that are not healthy.
 pub(super) fn trace_states(driver: &mut Driver) {
     let states = nodes(driver);

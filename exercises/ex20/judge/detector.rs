@@ -16,6 +16,7 @@ pub fn silent_node_is_dead_only_after_the_timeout(property: &mut PropertyRunner<
             timeout_ms - 5 * MARGIN_MS,
             timeout_ms + MARGIN_MS,
             10 * timeout_ms,
+            u64::from(u32::MAX) + MARGIN_MS,
         ];
         silences.map(|silence_ms| ask_new_ms(timeout_ms, silence_ms))
     });

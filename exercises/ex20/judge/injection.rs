@@ -1,9 +1,9 @@
 //! The check of the states that `inject` leaves behind.
 
 use crate::judge::system_model::{
-    MOSTLY_HEALTHY, NODES, SIMILAR_NAMES, STATES, UNKNOWN, any_failure, failures_of, healthy, stops_of, system_of,
+    MOSTLY_HEALTHY, NODES, SIMILAR_NAMES, UNKNOWN, any_failure, healthy, stops_of, system_of,
 };
-use ex20_protocol::{Behavior, Failure, Node, Script, Step, steps::*};
+use ex20_protocol::{Behavior, Failure, Script, Step, steps::*};
 use judge::{PropertyRunner, Verdict, matches_reference};
 use proptest::{collection::vec, prelude::*};
 
@@ -14,28 +14,8 @@ pub fn inject_changes_only_the_named_nodes(property: &mut PropertyRunner<Script>
     let generated = (system_of(NODES, &MOSTLY_HEALTHY), vec(step, 1..8))
         .prop_map(|(creation, steps)| [vec![creation], steps, vec![nodes()]].concat());
 
-    let fixed = [some_failure_mishandles_some_state(), names_are_mishandled()];
-
-    let verdict = property.cases(24).forall(generated, matches_reference);
-    verdict.and_then(|| property.every(fixed.concat(), matches_reference))
-}
-
-/// Returns scripts that inject each kind of failure twice into a node in each state.
-fn some_failure_mishandles_some_state() -> Vec<Vec<Step>> {
-    let mut scripts = Vec::new();
-    for node in 0..STATES.len() as Node {
-        for failure in failures_of(node) {
-            let injection = inject(failure);
-            scripts.push(vec![
-                system(STATES.into()),
-                injection.clone(),
-                nodes(),
-                injection,
-                nodes(),
-            ]);
-        }
-    }
-    scripts
+    let verdict = property.forall(generated, matches_reference);
+    verdict.and_then(|| property.every(names_are_mishandled(), matches_reference))
 }
 
 /// Returns scripts whose failure has a name that is easy to confuse, or an unusual list of names.

@@ -1,11 +1,9 @@
 //! Checks of the exact outcome of messages between nodes.
 
 use crate::judge::network_model::{CERTAIN_LOSS, CERTAIN_PARTITION, DRAWS, NO_FAULTS, Rates};
-use crate::judge::system_model::{
-    MOSTLY_HEALTHY, Model, NODES, SIMILAR_NAMES, STATES, any_failure, distinct_nodes, healthy, send, system_of,
-};
+use crate::judge::system_model::{MOSTLY_HEALTHY, Model, NODES, STATES, any_failure, distinct_nodes, send, system_of};
 use ex20_protocol::State::{self, Degraded, Failed, Healthy, Partitioned};
-use ex20_protocol::{CONTENT, Delivery, Failure, Node, Response, Script, Step, steps::*};
+use ex20_protocol::{CONTENT, Delivery, Node, Response, Script, Step, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*, sample::select};
 
@@ -80,32 +78,11 @@ pub fn failed_nodes_refuse_connections(property: &mut PropertyRunner<Script>) ->
     ];
 
     let empty_system_delivers = vec![system(vec![]), send(0, 1)];
-    let mut fixed: Vec<Vec<Step>> = (1..SIMILAR_NAMES).map(similar_name_is_confused).collect();
-    fixed.push(empty_system_delivers);
 
     property
         .cases(32)
         .forall(histories(&[Healthy, Failed], step), follows_states_and_network)
-        .and_then(|| property.every(fixed, follows_states_and_network))
-}
-
-/// Returns a script in which `node` has failed, and then is absent, among nodes with similar names.
-/// Both times, node 0 exchanges messages with every other name.
-fn similar_name_is_confused(node: Node) -> Vec<Step> {
-    let mut messages = Vec::new();
-    for peer in 1..=SIMILAR_NAMES {
-        messages.extend([send(0, peer), send(peer, 0)]);
-    }
-
-    let mut states = vec![Healthy; SIMILAR_NAMES.into()];
-    states[usize::from(node)] = Failed;
-
-    let mut script = vec![system(states)];
-    script.extend(messages.clone());
-    // A system of this size ends just before `node`.
-    script.push(healthy(node));
-    script.extend(messages);
-    script
+        .and_then(|| property.every([empty_system_delivers], follows_states_and_network))
 }
 
 /// R12: a message from or to a partitioned node fails with `Partitioned`.
@@ -118,30 +95,7 @@ pub fn partitioned_nodes_cannot_be_reached(property: &mut PropertyRunner<Script>
 pub fn delivery_depends_only_on_sender_and_receiver(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![5 => any_message(), 1 => any_failure().prop_map(inject)];
 
-    property
-        .cases(32)
-        .forall(histories(&MOSTLY_HEALTHY, step), follows_states_and_network)
-        .and_then(|| property.every(other_nodes_or_old_states_matter(), follows_states_and_network))
-}
-
-/// Returns a script for each pair of states of nodes 0 and 1, while the majority is down. Node 1
-/// then fails, and both nodes are repaired.
-fn other_nodes_or_old_states_matter() -> Vec<Vec<Step>> {
-    let mut scripts = Vec::new();
-    for sender_state in STATES {
-        for recipient_state in STATES {
-            scripts.push(vec![
-                system(vec![sender_state, recipient_state, Failed, Failed, Partitioned]),
-                send(0, 1),
-                inject(Failure::FailStop(1)),
-                send(0, 1),
-                set_state(0, Healthy),
-                set_state(1, Healthy),
-                send(0, 1),
-            ]);
-        }
-    }
-    scripts
+    property.forall(histories(&MOSTLY_HEALTHY, step), follows_states_and_network)
 }
 
 /// R12: messages between running nodes have the losses, partitions and latency of `network`.

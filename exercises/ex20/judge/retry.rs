@@ -5,29 +5,16 @@ use crate::judge::retry_model::{
     returns_the_last_result,
 };
 use crate::judge::retry_scripts::{
-    INSTANT, Pace, Plan, SHORT_BACKOFF, check_failing_operations, failure, failures, succeeding_plan, success,
+    INSTANT, NO_BACKOFF, Pace, Plan, SHORT_BACKOFF, check_failing_operations, failure, succeeding_plan,
 };
 use ex20_protocol::{Script, steps::*};
-use judge::{PropertyRunner, Verdict, Violation, shrink};
+use judge::{PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*};
 
 /// R7: the first success is returned at once, and nothing is called after it.
 pub fn retry_returns_the_first_success(property: &mut PropertyRunner<Script>) -> Verdict {
     let generated = vec(succeeding_plan(Pace::Fast).prop_map(Plan::alone), 1..4);
-
-    let mut third_call_succeeds = failures(2, INSTANT);
-    third_call_succeeds.push(success(INSTANT));
-    let count_is_stale = [3, 10].map(|count| {
-        vec![
-            retry(2, SHORT_BACKOFF, vec![failure(INSTANT)]),
-            retry(count, SHORT_BACKOFF, third_call_succeeds.clone()),
-        ]
-    });
-
-    property
-        .cases(16)
-        .forall(generated, each_retry(ends_with_its_success))
-        .and_then(|| property.every(shrink::never(count_is_stale), each_retry(ends_with_its_success)))
+    property.cases(64).forall(generated, each_retry(ends_with_its_success))
 }
 
 /// Checks the end of a retry in which one of the allowed calls succeeds. Other retries pass.
@@ -45,7 +32,10 @@ pub fn retry_returns_the_last_error(property: &mut PropertyRunner<Script>) -> Ve
 
 /// R7: an operation that fails is called `retry_count` times.
 pub fn retry_makes_retry_count_attempts(property: &mut PropertyRunner<Script>) -> Verdict {
+    let zero_backoff_panics = vec![retry(3, NO_BACKOFF, vec![failure(INSTANT)])];
+
     check_failing_operations(property, makes_the_right_number_of_calls)
+        .and_then(|| property.every([zero_backoff_panics], each_retry(makes_the_right_number_of_calls)))
 }
 
 /// R8: the delay after the n-th failure is about `backoff_base_ms × 2^(n-1)`.

@@ -2,11 +2,14 @@
 //! rounding.
 
 use crate::judge::SLACK_MS;
+use crate::judge::retry_scripts::SHORT_BACKOFF;
 use ex20_protocol::{Attempt, Response, RetryLog, Script, Step};
 use judge::{Case, Violation, ensure};
 
 /// The lowest limit at which a design may stop doubling the delay.
 const LOWEST_CAP_MS: u64 = 1000;
+/// The most delays of one retry that jitter may double by chance.
+const MAX_DOUBLED_DELAYS: usize = 6;
 
 /// One call of `with_retry`: its arguments, and what the driver observed.
 pub struct Retry<'a> {
@@ -168,15 +171,19 @@ pub fn delays_between_calls(retry: &Retry<'_>) -> Result<Vec<u64>, Violation> {
     Ok(delays)
 }
 
-/// Checks each delay between two calls. Jitter may halve or double a delay.
+/// Checks each delay between two calls. Jitter may halve or double a delay, but not every delay.
 pub fn backs_off_exponentially(retry: &Retry<'_>) -> Result<(), Violation> {
+    let mut doubled_delays = 0;
     for (index, delay_ms) in delays_between_calls(retry)?.into_iter().enumerate() {
         let backoff_ms = retry.backoff_ms(index);
         let allowed = backoff_ms.min(LOWEST_CAP_MS) / 2..=2 * backoff_ms + SLACK_MS;
+        if backoff_ms >= SHORT_BACKOFF && delay_ms >= 2 * backoff_ms {
+            doubled_delays += 1;
+        }
 
         let expected = format!("about {backoff_ms} ms after failure {}", index + 1);
         ensure!(
-            allowed.contains(&delay_ms),
+            allowed.contains(&delay_ms) && doubled_delays <= MAX_DOUBLED_DELAYS,
             Violation::new(retry.at, expected, format!("{delay_ms} ms"))
         );
     }

@@ -44,13 +44,6 @@ pub fn stops_of(node: Node) -> [Failure; 2] {
     [Failure::FailStop(node), Failure::Partial(vec![node])]
 }
 
-/// Returns every failure that names `node` alone.
-pub fn failures_of(node: Node) -> Vec<Failure> {
-    let mut failures = Vec::from(stops_of(node));
-    failures.extend(BEHAVIORS.map(|behavior| Failure::Byzantine(node, behavior)));
-    failures
-}
-
 pub fn any_failure() -> impl Strategy<Value = Failure> {
     prop_oneof![
         vec(0..NAMED_NODES, 0..4).prop_map(Failure::Partial),
@@ -84,7 +77,6 @@ impl Model {
     pub fn apply(&mut self, step: &Step) {
         match step {
             Step::network { .. } => self.next_network.apply(step),
-            Step::set_state { node, state } => self.set_state(*node, *state),
             Step::inject { failure } => self.inject(failure),
             Step::system { states } => {
                 self.nodes = states.clone();
