@@ -143,16 +143,24 @@ struct Shared<'d> {
     network: &'d NetworkSimulator,
 }
 
+async fn disable_point(shared: Shared<'_>) {
+    shared.registry.disable("disk").await;
+}
+
+async fn heal_expired(shared: Shared<'_>) {
+    shared.network.heal_expired().await;
+}
+
 /// Makes one call of a race, and returns whether the call gave an error.
 async fn perform(shared: Shared<'_>, op: Op) -> bool {
     match op {
         Op::Check => return shared.registry.maybe_fail("disk").await.is_err(),
-        Op::Disable => shared.registry.disable("disk").await,
+        Op::Disable => disable_point(shared).await,
         Op::Separate(node) => {
             let partition = network::partition(vec![0], vec![node], Kind::Bidirectional, Lifetime::Forever);
             shared.network.partition(partition).await;
         }
-        Op::HealExpired => shared.network.heal_expired().await,
+        Op::HealExpired => heal_expired(shared).await,
         Op::Send(node) => {
             let from = network::name(0);
             let to = network::name(node);

@@ -22,7 +22,6 @@ mod latency;
 mod losses;
 mod model;
 mod network_safety;
-mod optional;
 mod partitions;
 mod plans;
 mod scenarios;

@@ -1,9 +1,10 @@
 //! The public checks: examples of the statement that you can read and run.
 
 use ex10::{
-    ChaosConfig, ChaosError, ChaosEventType, ChaosRunner, ClockSimulator, Failpoint, FailpointAction,
-    FailpointRegistry, FaultSpec, FaultTarget, FaultType, Invariant, InvariantViolation, LatencyConfig, LatencyRule,
-    NetworkConfig, NetworkError, NetworkPartition, NetworkSimulator, PartitionType, ScenarioBuilder, SimulationMode,
+    ChaosConfig, ChaosError, ChaosEventType, ChaosRunner, ChaosScenario, ChaosStep, ClockSimulator, Failpoint,
+    FailpointAction, FailpointRegistry, FaultSpec, FaultTarget, FaultType, Invariant, InvariantViolation,
+    LatencyConfig, LatencyRule, NetworkConfig, NetworkError, NetworkPartition, NetworkSimulator, PartitionType,
+    ScenarioBuilder, SimulationMode,
 };
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -323,7 +324,10 @@ async fn test_events_are_in_order() {
     let clock = Arc::new(ClockSimulator::new(1.0));
     let runner = ChaosRunner::new(config, network, clock, Arc::new(FailpointRegistry::new()));
 
-    let scenario = ScenarioBuilder::new("pause").wait(Duration::from_secs(1)).build();
+    let scenario = ChaosScenario {
+        name: "pause".to_string(),
+        steps: vec![ChaosStep::Wait(Duration::from_secs(1))],
+    };
     let report = runner.run(scenario).await.expect("the run ends");
 
     assert!(!report.events.is_empty());

@@ -45,18 +45,24 @@ impl Watcher {
             }
             Symptom::LongLatency => {
                 for (from, to) in links_of(pair) {
-                    is_affected |= self.network.get_latency(&from, &to).await > HOUR / 2;
+                    is_affected |= self.is_slow(from, to).await;
                 }
             }
-            Symptom::SkewedClock => {
-                let node_time = self.clock.now_for_node(&faults::nodes_of(pair)[0]).await;
-                is_affected = node_time > self.clock.now().await + HOUR / 2;
-            }
+            Symptom::SkewedClock => is_affected = self.is_ahead(pair).await,
             Symptom::FailpointError => {
                 is_affected = self.registry.maybe_fail(&faults::name(pair.into())).await.is_err();
             }
         }
         is_affected
+    }
+
+    async fn is_slow(&self, from: String, to: String) -> bool {
+        self.network.get_latency(&from, &to).await > HOUR / 2
+    }
+
+    async fn is_ahead(&self, pair: Pair) -> bool {
+        let node_time = self.clock.now_for_node(&faults::nodes_of(pair)[0]).await;
+        node_time > self.clock.now().await + HOUR / 2
     }
 
     fn affected_pairs(&self, runtime: &Runtime) -> Vec<Pair> {
@@ -86,7 +92,7 @@ impl Invariant for Watcher {
 fn name_every_node() -> Vec<ChaosStep> {
     let fault = FaultSpec {
         id: "nodes".to_owned(),
-        fault_type: FaultType::ClockSkew(0),
+        fault_type: FaultType::NetworkDrop(0.0),
         target: FaultTarget::Nodes((0..=2 * PAIRS).map(network::name).collect()),
         duration: None,
         probability: 1.0,

@@ -6,11 +6,11 @@ use ex10_protocol::{
 use judge::{Progress, PropertyRunner, Verdict, Violation, ensure};
 use proptest::{collection::vec, prelude::*, sample::select};
 
-use crate::judge::calls::{delay_all, drop_all, latency_of, lossy_network};
+use crate::judge::calls::lossy_network;
 use crate::judge::comparison::check_each;
 use crate::judge::generators::{RULE_NODES, effective_partition, endpoint};
 use crate::judge::plans::{check_invariant, injections, loss, run_plan};
-use crate::judge::{CERTAIN, Case, HALF, SEED, SEEDS, optional};
+use crate::judge::{CERTAIN, Case, HALF, SEED, SEEDS};
 
 /// So many draws at one half that two sequences never agree by chance.
 const COIN_FLIPS: u16 = 40;
@@ -118,22 +118,14 @@ fn draws_between_changes() -> impl Strategy<Value = Vec<Step>> {
 
 /// R7: the same seed and calls give the same losses, latencies, injections and random targets.
 pub fn same_seed_gives_same_results(property: &mut PropertyRunner<Script>) -> Verdict {
-    let optional_calls = vec![
-        heal_expired(),
-        drop_all(None, None),
-        delay_all(None, None, 1),
-        latency_of(0, 1),
-    ];
-    let keep_written = optional::probe(property, &[], optional_calls);
-
-    let special_seed_is_ignored = SEEDS.map(|seed| twice(keep_written(every_kind_of_draw(seed))));
-    let generated = draws_between_changes().prop_map(keep_written).prop_map(twice);
-    let mut runs = Vec::from(SEEDS.map(seeded_runs));
-    runs.push(random_targets());
+    let special_seed_is_ignored = SEEDS.map(|seed| twice(every_kind_of_draw(seed)));
+    let generated = draws_between_changes().prop_map(twice);
+    let mut runs = Vec::from(SEEDS.map(seeded_runs).map(twice));
+    runs.push(twice(random_targets()));
 
     let verdict = check_each(property, &special_seed_is_ignored, second_network_repeats_the_first)
         .and_then(|| property.cases(12).forall(generated, second_network_repeats_the_first))
-        .and_then(|| property.every_unless_panic(runs.into_iter().map(twice), second_network_repeats_the_first));
+        .and_then(|| check_each(property, &runs, second_network_repeats_the_first));
 
     let loses_a_message = |response: &Response| match response {
         Response::send(results) => results.iter().any(|sent| *sent != Sent::Arrived),

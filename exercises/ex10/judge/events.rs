@@ -3,9 +3,9 @@
 use ex10_protocol::{Event, EventKind, Response, Script, Step, steps::*};
 use judge::{PropertyRunner, Verdict, Violation, ensure, shrink};
 
-use crate::judge::SEEDS;
 use crate::judge::comparison::is_subsequence;
-use crate::judge::plans::{FAILS, HOLDS, brief_fault, check_invariant, failing, holding, run_plan};
+use crate::judge::plans::{FAILS, HOLDS, brief_fault, check_invariant, failing, holding, long_loop, run_plan};
+use crate::judge::{Case, SEEDS};
 
 /// R10: the report has the scenario's name and the seed, and it and `event_log` list the events.
 pub fn report_and_log_record_the_run(property: &mut PropertyRunner<Script>) -> Verdict {
@@ -16,19 +16,19 @@ pub fn report_and_log_record_the_run(property: &mut PropertyRunner<Script>) -> V
     let with_a_fault = SEEDS.map(|seed| vec![run_seeded(seed, vec![brief_fault(1)]), event_log(), event_log()]);
     let with_a_check = [vec![holding(HOLDS), run_plan(&[check_invariant(HOLDS)]), event_log()]];
     let with_a_violation = [vec![failing(FAILS), run_plan(&[check_invariant(FAILS)]), event_log()]];
+    let long_run = [run_plan(&[long_loop()]), event_log()];
 
-    check_records(
-        property,
-        &with_a_fault,
-        &[ScenarioStarted, FaultInjected, FaultRemoved, ScenarioCompleted],
-    )
-    .and_then(|| check_records(property, &with_a_check, &[InvariantChecked]))
-    .and_then(|| check_records(property, &with_a_violation, &[InvariantViolated]))
+    let whole_run = &[ScenarioStarted, FaultInjected, FaultRemoved, ScenarioCompleted];
+    property
+        .every(shrink::never(with_a_fault), records(whole_run))
+        .and_then(|| property.every(shrink::never(with_a_check), records(&[InvariantChecked])))
+        .and_then(|| property.every(shrink::never(with_a_violation), records(&[InvariantViolated])))
+        .and_then(|| property.burst(&long_run, records(whole_run)))
 }
 
-/// Requires that each report and log of `scripts` has the `kinds` of event, in order.
-fn check_records(property: &mut PropertyRunner<Script>, scripts: &[Vec<Step>], kinds: &[EventKind]) -> Verdict {
-    property.every(shrink::never(scripts), |case| {
+/// Returns the property that each report and log has the `kinds` of event, in order.
+fn records(kinds: &'static [EventKind]) -> impl Fn(&Case<'_>) -> Result<(), Violation> {
+    move |case| {
         for (at, step, response) in case.steps() {
             match (step, response) {
                 (Step::run_seeded { seed, .. }, Response::run_seeded(Some(report))) => {
@@ -43,7 +43,7 @@ fn check_records(property: &mut PropertyRunner<Script>, scripts: &[Vec<Step>], k
             }
         }
         Ok(())
-    })
+    }
 }
 
 fn check_events(at: usize, events: &[Event], kinds: &[EventKind]) -> Result<(), Violation> {

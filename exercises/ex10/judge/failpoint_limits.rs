@@ -13,7 +13,7 @@ use crate::judge::calls::{
 use crate::judge::comparison::check_each;
 use crate::judge::generators::named;
 use crate::judge::model::is_safe;
-use crate::judge::{CERTAIN, Case, optional};
+use crate::judge::{CERTAIN, Case};
 
 const CONCURRENCY_RULE: &str = "R13: concurrent calls lose no hit or change, and exceed no count.";
 
@@ -136,14 +136,9 @@ pub fn failpoint_fires_only_while_armed(property: &mut PropertyRunner<Script>) -
         vec![set("unknown".into(), error())],
         vec![register(POINT.into(), counted(0, error()), None, Some(0))],
     ];
-    let keep_written = optional::probe(
-        property,
-        &[register_error(None, None)],
-        vec![set(POINT.into(), error())],
-    );
 
     let verdict = property.tolerating_panics(&harmless_panics, |property| {
-        let verdict = property.cases(192).forall(histories().prop_map(keep_written), is_safe);
+        let verdict = property.cases(192).forall(histories(), is_safe);
         verdict.and_then(|| property.cases(32).forall(quiet_callbacks(), is_safe))
     });
     verdict.and_then(|| property.cases(64).forall(exact_limits(), matches_reference))

@@ -46,6 +46,8 @@ pub fn failpoint_follows_register_set_and_disable(property: &mut PropertyRunner<
         register_error(None, None),
         check(POINT.into()),
         disable(POINT.into()),
+        disable("unknown".into()),
+        reset_counts(),
         check(POINT.into()),
     ];
 

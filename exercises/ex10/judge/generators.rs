@@ -6,7 +6,7 @@ use proptest::{collection::vec, option, prelude::*};
 
 use crate::judge::calls::send_one;
 
-pub const KINDS: [Kind; 3] = [Kind::Bidirectional, Kind::AsymmetricAtoB, Kind::AsymmetricBtoA];
+const KINDS: [Kind; 3] = [Kind::Bidirectional, Kind::AsymmetricAtoB, Kind::AsymmetricBtoA];
 
 /// The number of nodes between which the critical checks send messages.
 pub const PROBED_NODES: Node = 4;

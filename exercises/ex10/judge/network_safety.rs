@@ -1,7 +1,7 @@
 //! Critical checks: partitions and certain losses stop every message.
 
 use ex10_protocol::{Kind, Lifetime, Op, Response, Script, Sent, Step, steps::*};
-use judge::{Progress, PropertyRunner, Verdict, shrink};
+use judge::{BURST, Progress, PropertyRunner, Verdict, shrink};
 use proptest::sample::select;
 use proptest::{collection::vec, option, prelude::*};
 use runner::schedule::Schedule;
@@ -9,7 +9,7 @@ use runner::schedule::Schedule;
 use crate::judge::calls::{delay_all, drop_all, lossy_network, send_one, separate};
 use crate::judge::generators::{PROBED_NODES, effective_partition, probe_links};
 use crate::judge::model::is_safe;
-use crate::judge::{CERTAIN, DELAY_MICROS, HALF, SEED, optional};
+use crate::judge::{CERTAIN, DELAY_MICROS, HALF, SEED};
 
 const CONCURRENCY_RULE: &str = "R13: concurrent calls lose no partition.";
 
@@ -89,43 +89,34 @@ fn fragile_partitions() -> Vec<Vec<Step>> {
 fn fragile_losses() -> Vec<Vec<Step>> {
     let base_loss_spares_some = vec![lossy_network(SEED, CERTAIN), send(0, 1, MANY_MESSAGES)];
     let rule_spares_some = vec![drop_all(Some(0), Some(1)), send(0, 1, MANY_MESSAGES)];
-    vec![base_loss_spares_some, rule_spares_some]
+    let other_rule_hides_the_base = vec![lossy_network(SEED, CERTAIN), drop_all(Some(2), Some(3)), send_one(0, 1)];
+    vec![base_loss_spares_some, rule_spares_some, other_rule_hides_the_base]
 }
 
 /// R4, R6: no message crosses an active partition or escapes a loss rate of 1, whatever else is
 /// added, ends or is healed. After `heal_all`, messages arrive again.
 pub fn blocked_message_never_arrives(property: &mut PropertyRunner<Script>) -> Verdict {
-    let optional_calls = vec![
-        heal_expired(),
-        drop_all(None, None),
-        delay_all(None, None, DELAY_MICROS),
-    ];
-    let keep_written = optional::probe(property, &[], optional_calls);
-    let fixed = [fragile_partitions(), fragile_losses()]
-        .concat()
-        .into_iter()
-        .map(&keep_written);
+    let fixed = [fragile_partitions(), fragile_losses()].concat();
+
+    let mut oldest_partition_is_evicted = vec![separate(0, 1, Lifetime::Forever)];
+    oldest_partition_is_evicted.extend(vec![separate(2, 3, Lifetime::Forever); BURST.into()]);
+    oldest_partition_is_evicted.push(send_one(0, 1));
 
     let verdict = property
         .every(shrink::by_steps(fixed), is_safe)
-        .and_then(|| property.cases(64).forall(histories().prop_map(keep_written), is_safe));
+        .and_then(|| property.cases(64).forall(histories(), is_safe))
+        .and_then(|| property.burst(&oldest_partition_is_evicted, is_safe));
 
-    let healing = [separate(0, 1, Lifetime::Forever), heal_all(), send_one(0, 1)];
     let has_arrived = |response: &Response| *response == Response::send(vec![Sent::Arrived]);
-    let progress = Progress::new(&healing, "no message arrives after `heal_all`", has_arrived);
+    let progress = Progress::new(&[send_one(0, 1)], "no message arrives", has_arrived);
     property.require_progress(verdict, progress)
 }
 
 /// R13, R4: a partition holds even if another is added or expired ones are removed at the same
 /// time.
 pub fn concurrent_calls_lose_no_partition(property: &mut PropertyRunner<Script>) -> Verdict {
-    let mut rivals = vec![Op::Separate(2)];
-    if property.returns(&[heal_expired()]) {
-        rivals.push(Op::HealExpired);
-    }
-
     let mut scripts = Vec::new();
-    for rival in rivals {
+    for rival in [Op::Separate(2), Op::HealExpired] {
         let new_partition_is_lost = vec![
             separate(2, 3, Lifetime::Expired),
             race(Op::Separate(1), rival, Schedule::default()),

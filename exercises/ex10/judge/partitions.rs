@@ -1,13 +1,13 @@
 //! Checks of exactly which links a partition blocks, and for how long.
 
-use ex10_protocol::{Lifetime, NODES, Script, Step, steps::*};
+use ex10_protocol::{Lifetime, NODES, Script, steps::*};
 use judge::generators::RELATED_IDS;
 use judge::{PropertyRunner, Verdict, matches_reference, with_suffix};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::calls::{send_one, separate};
 use crate::judge::comparison::compare;
-use crate::judge::generators::{KINDS, effective_partition};
+use crate::judge::generators::effective_partition;
 
 /// The lifetimes of partitions that do not end during a script.
 const LASTING: [Lifetime; 2] = [Lifetime::Forever, Lifetime::OneHour];
@@ -20,27 +20,7 @@ pub fn partition_blocks_exactly_its_links(property: &mut PropertyRunner<Script>)
         1 => Just(heal_all()),
     ];
 
-    let fixed = second_partition_replaces_the_first();
-
-    let verdict = property.cases(64).forall(vec(step, 1..10), matches_reference);
-    verdict.and_then(|| property.every(fixed, matches_reference))
-}
-
-/// Returns a script for each pair of partitions between the same two nodes.
-fn second_partition_replaces_the_first() -> Vec<Vec<Step>> {
-    let mut scripts = Vec::new();
-    for first_kind in KINDS {
-        for second_kind in KINDS {
-            for (node_a, node_b) in [(0, 1), (1, 0)] {
-                scripts.push(vec![
-                    partition(vec![0], vec![1], first_kind, Lifetime::Forever),
-                    partition(vec![node_a], vec![node_b], second_kind, Lifetime::Forever),
-                    blocked_links(),
-                ]);
-            }
-        }
-    }
-    scripts
+    property.forall(vec(step, 1..10), matches_reference)
 }
 
 /// R4: `heal_expired` removes the partitions whose duration has elapsed, and no others.

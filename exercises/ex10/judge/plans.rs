@@ -34,6 +34,11 @@ pub fn brief_fault(id: u32) -> Plan {
     Plan::Loop(1, vec![Plan::InjectFault(loss(id)), Plan::RemoveFault(id)])
 }
 
+/// Returns a step that causes more than 10,000 events.
+pub fn long_loop() -> Plan {
+    Plan::Loop(5001, vec![brief_fault(0)])
+}
+
 /// Runs a scenario with these steps.
 pub fn run_plan(plan: &[Plan]) -> Step {
     run(plan.to_vec())

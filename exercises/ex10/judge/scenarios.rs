@@ -27,13 +27,32 @@ fn injects_as_often(case: &Case<'_>) -> Result<(), Violation> {
 pub fn loops_and_branches_run_every_step(property: &mut PropertyRunner<Script>) -> Verdict {
     let generated = plan_of((0..3_u32).prop_map(brief_fault)).prop_map(|plan| vec![run(plan)]);
 
+    let branch_is_cut_short = vec![run(vec![nested_branches(), brief_fault(5)])];
+    let empty_scenario_panics = vec![run(Vec::new())];
+    let many_faults = (0..1100).map(|id| Plan::InjectFault(loss(id))).collect();
+
+    property
+        .cases(64)
+        .forall(generated, injects_as_often)
+        .and_then(|| {
+            check_each(
+                property,
+                &[branch_is_cut_short, empty_scenario_panics],
+                injects_as_often,
+            )
+        })
+        .and_then(|| property.burst(&[run(many_faults)], injects_as_often))
+}
+
+/// R9: a scenario from `ScenarioBuilder::parallel` runs every step of every branch.
+pub fn scenario_builder_keeps_every_branch(property: &mut PropertyRunner<Script>) -> Verdict {
+    check_each(property, &[vec![run_built(vec![nested_branches()])]], injects_as_often)
+}
+
+fn nested_branches() -> Plan {
     let branch = |id| vec![brief_fault(id), Plan::Wait(id), brief_fault(id + 10)];
     let inner = Plan::Parallel(vec![branch(2), branch(1)]);
-    let plan = vec![Plan::Parallel(vec![branch(3), vec![inner], branch(4)]), brief_fault(5)];
-    let branch_is_cut_short = [vec![run(plan.clone())], vec![run_built(plan)]];
-
-    let verdict = property.cases(64).forall(generated, injects_as_often);
-    verdict.and_then(|| check_each(property, &branch_is_cut_short, injects_as_often))
+    Plan::Parallel(vec![branch(3), vec![inner], branch(4)])
 }
 
 /// R9: `Wait` advances the clock in `Simulated` mode, and waits in `RealTime` mode.

@@ -7,7 +7,7 @@ use proptest::{collection::vec, prelude::*};
 
 use crate::judge::Case;
 use crate::judge::comparison::{check_each, same_view};
-use crate::judge::plans::{HOLDS, answering, check_invariant, holding, run_plan};
+use crate::judge::plans::{HOLDS, answering, check_invariant, failing, holding, long_loop, run_plan};
 
 /// The invariant that may fail.
 const RULE: &str = "rule";
@@ -24,11 +24,14 @@ pub fn violations_are_reported(property: &mut PropertyRunner<Script>) -> Verdict
     let only_the_first_check_counts = vec![answering(RULE, &[true, false]), check_twice()];
     let violation_is_erased_or_outlives_its_run = vec![answering(RULE, &[false, true]), check_twice(), check_twice()];
     let fixed = [only_the_first_check_counts, violation_is_erased_or_outlives_its_run];
+    let late_check_is_skipped = [failing(RULE), run_plan(&[long_loop(), check_invariant(RULE)])];
 
     let verdict = property
         .cases(80)
         .forall(generated, assuming(registers_both, has_the_same_outcomes));
-    verdict.and_then(|| check_each(property, &fixed, has_the_same_outcomes))
+    verdict
+        .and_then(|| check_each(property, &fixed, has_the_same_outcomes))
+        .and_then(|| property.burst(&late_check_is_skipped, has_the_same_outcomes))
 }
 
 /// Returns whether shrinking has left both invariants. The check of an unknown name is unspecified.
@@ -90,5 +93,10 @@ pub fn check_all_invariants_finds_any_violation(property: &mut PropertyRunner<Sc
         }
         script
     });
-    property.cases(48).forall(generated, matches_reference)
+
+    let mut many_invariants = Vec::from_iter((0..1100).map(|number| holding(&number.to_string())));
+    many_invariants.extend([failing(RULE), check_all()]);
+
+    let verdict = property.cases(48).forall(generated, matches_reference);
+    verdict.and_then(|| property.burst(&many_invariants, matches_reference))
 }
