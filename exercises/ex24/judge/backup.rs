@@ -63,23 +63,23 @@ pub fn execution_needs_a_quorum_of_commits(property: &mut PropertyRunner<Script>
     property.require_progress(verdict, executes(first))
 }
 
-/// R5: a request is not prepared without its `PrePrepare`.
+/// R5: a request is not prepared without its `PrePrepare`, whoever votes for the request.
 pub fn nothing_is_prepared_without_a_pre_prepare(property: &mut PropertyRunner<Script>) -> Verdict {
     let first = first_proposal(property);
     let mut script = vec![SEVEN.create(BACKUP)];
     script.extend(first.on_prepares(&SEVEN.members_except(&[BACKUP])));
+    script.push(prepare(first.vote(SEVEN.size())));
 
     let verdict = property.every(shrink::by_steps([script]), ignores_all_votes);
     property.require_progress(verdict, commits(first))
 }
 
-/// R6: a request that is not prepared is never executed.
-pub fn unprepared_request_is_never_executed(property: &mut PropertyRunner<Script>) -> Verdict {
+/// R6: a request is not executed without its `PrePrepare`.
+pub fn nothing_is_executed_without_a_pre_prepare(property: &mut PropertyRunner<Script>) -> Verdict {
     let first = first_proposal(property);
     let votes = first.on_commits(&FOUR.members_except(&[BACKUP]));
-    let after_the_proposal = [vec![first.on_pre_prepare()], votes.clone()].concat();
 
-    let verdict = property.every(shrink::by_steps([votes, after_the_proposal]), ignores_all_votes);
+    let verdict = property.every(shrink::by_steps([votes]), ignores_all_votes);
     property.require_progress(verdict, executes(first))
 }
 
@@ -108,25 +108,6 @@ fn until_prepared(proposal: Proposal) -> Vec<Step> {
 /// Returns the three phases of `proposal` with the votes of all four replicas.
 fn unanimous_run(proposal: Proposal) -> Vec<Step> {
     [until_prepared(proposal), proposal.on_commits(&FOUR.members())].concat()
-}
-
-/// Returns a function that removes from a script the phases in which the submission panics, so that
-/// the earlier phases still earn their points.
-fn without_unwritten_phases(
-    property: &mut PropertyRunner<Script>,
-    first: Proposal,
-) -> impl Fn(Vec<Step>) -> Vec<Step> + use<> {
-    let has_on_prepare = property.returns(&until_prepared(first));
-    let has_on_commit = property.returns(&unanimous_run(first));
-
-    move |mut script| {
-        script.retain(|step| match step {
-            Step::prepare { .. } => has_on_prepare,
-            Step::commit { .. } => has_on_commit,
-            _ => true,
-        });
-        script
-    }
 }
 
 fn prepares(proposal: Proposal) -> Progress<'static, Script> {
@@ -172,8 +153,6 @@ fn check_honest_runs(
 ) -> Verdict {
     let runs = backups().prop_flat_map(move |(group, id)| honest_runs(group, id, first));
 
-    let runs = runs.prop_map(without_unwritten_phases(property, first));
-
     let mut scripts = property.sample(runs, 64);
     scripts.sort_by_key(Vec::len);
     property.every(shrink::never(scripts), predicate)
@@ -216,7 +195,6 @@ fn check_hostile_runs(property: &mut PropertyRunner<Script>, first: Proposal, ru
             .prop_flat_map(move |proposal| hostile_rounds(voters, proposal));
         vec(round, 1..=3).prop_map(move |rounds| [vec![group.create(id)], rounds.concat()].concat())
     });
-    let scripts = scripts.prop_map(without_unwritten_phases(property, first));
     property.cases(384).forall(scripts, obeys(rule))
 }
 

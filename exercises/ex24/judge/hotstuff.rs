@@ -1,11 +1,17 @@
 //! Checks of HotStuff's voting rules (Yin et al., algorithm 2).
 
+use std::collections::BTreeMap;
+use std::ops::Range;
+
 use ex24_protocol::{Certificate, Phase, RequestId, Response, Script, Step, steps::*};
 use judge::{Case, Progress, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
+use proptest::{collection::vec, prelude::*, sample::select};
 
 use crate::judge::messages::{FOUR, SEVEN, TEN};
 
 const PHASES: [Phase; 4] = [Phase::Prepare, Phase::PreCommit, Phase::Commit, Phase::Decide];
+const VIEWS: Range<u64> = 0..4;
+const GENESIS: RequestId = 0;
 const NODE: RequestId = 1;
 const RIVAL: RequestId = 2;
 
@@ -66,20 +72,82 @@ impl Convention {
         script
     }
 
-    /// Checks that the last message of each script gets no vote, although a first proposal does.
-    fn check_refusals(self, property: &mut PropertyRunner<Script>, scripts: Vec<Vec<Step>>) -> Verdict {
-        let verdict = property.every(shrink::never(scripts), |case| match case.steps().last() {
-            Some((at, _, Response::process(Some(vote)))) => Err(Violation::new(at, "no vote", format!("{vote:?}"))),
-            _ => Ok(()),
-        });
+    /// Generates the messages of several views, in any order. Each view certifies only one node, but
+    /// its leader may propose another node, with the certificate of an earlier view or without any.
+    fn histories(self) -> impl Strategy<Value = Vec<Step>> {
+        let certified_node = |view: u64| view as RequestId + 1;
 
-        let script = [proposal(self.first_view, NODE)];
-        let is_vote = |response: &Response| matches!(response, Response::process(Some(_)));
-        property.require_progress(
-            verdict,
-            Progress::new(&script, "the first proposal gets no vote", is_vote),
-        )
+        let valid =
+            (VIEWS, select(&PHASES[..3])).prop_map(move |(view, last)| self.until(last, view, certified_node(view)));
+        let rival = (VIEWS, VIEWS).prop_map(move |(view, other_view)| {
+            let node = certified_node(other_view);
+            let justify = self.certificate(Phase::PreCommit, other_view, node);
+            vec![process(
+                Phase::Prepare,
+                view,
+                node,
+                justify.filter(|_| other_view < view),
+            )]
+        });
+        vec(prop_oneof![valid, rival], 2..8).prop_map(|rounds| rounds.concat())
     }
+}
+
+/// Requires a vote for a first proposal, which may be justified by a genesis block.
+fn votes_for_a_proposal() -> Progress<'static, Script> {
+    let genesis = PAPER.certificate(Phase::PreCommit, 0, GENESIS);
+    let script = [
+        proposal(0, NODE),
+        proposal(1, NODE),
+        process(Phase::Prepare, 1, NODE, genesis),
+    ];
+
+    let is_vote = |response: &Response| matches!(response, Response::process(Some(_)));
+    Progress::new(&script, "the first proposal gets no vote", is_vote)
+}
+
+/// The property that a replica votes for one proposal per view, and obeys `safeNode`. Only the
+/// replica's own vote on `Commit` locks the replica, and any later certificate may unlock it.
+fn votes_safely(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let mut supported = BTreeMap::new();
+    let mut lock = None;
+    let mut last_certified_view = 0;
+
+    for (at, step, response) in case.steps() {
+        let Step::process {
+            phase,
+            view,
+            node,
+            justify,
+        } = step
+        else {
+            continue;
+        };
+        if let Some(certificate) = justify {
+            last_certified_view = last_certified_view.max(certificate.view);
+        }
+
+        let Response::process(Some(vote)) = response else {
+            continue;
+        };
+        if *phase == Phase::Commit {
+            lock = lock.max(Some((*view, *node)));
+        }
+        if *phase != Phase::Prepare {
+            continue;
+        }
+
+        let forbid = |expected: &str| Violation::new(at, expected, format!("{vote:?}"));
+        let first_node = *supported.entry(view).or_insert(node);
+        ensure!(first_node == node, forbid("no vote for a second node in this view"));
+
+        if let Some((locked_view, locked_node)) = lock {
+            let is_locked = *view > locked_view && last_certified_view <= locked_view;
+            let extends_lock = *node == locked_node || justify.as_ref().is_some_and(|it| it.node == locked_node);
+            ensure!(!is_locked || extends_lock, forbid("no vote against the lock"));
+        }
+    }
+    Ok(())
 }
 
 fn proposal(view: u64, node: RequestId) -> Step {
@@ -117,7 +185,12 @@ pub fn hotstuff_phase_needs_the_previous_certificate(property: &mut PropertyRunn
             scripts.push(convention.ending_with(phase, justify));
         }
     }
-    convention.check_refusals(property, scripts)
+
+    let verdict = property.every(shrink::never(scripts), |case| match case.steps().last() {
+        Some((at, _, Response::process(Some(vote)))) => Err(Violation::new(at, "no vote", format!("{vote:?}"))),
+        _ => Ok(()),
+    });
+    property.require_progress(verdict, votes_for_a_proposal())
 }
 
 /// R10: a replica votes for one proposal per view, and never against its lock.
@@ -125,13 +198,14 @@ pub fn hotstuff_votes_only_when_safe(property: &mut PropertyRunner<Script>) -> V
     let convention = Convention::detect(property);
     let view = convention.first_view;
 
-    let second_proposal = vec![proposal(view, NODE), proposal(view, RIVAL)];
-    let mut after_another_view = convention.until(Phase::Prepare, view, NODE);
-    after_another_view.extend([proposal(view + 1, RIVAL), proposal(view, RIVAL)]);
-    let mut against_the_lock = convention.until(Phase::Commit, view, NODE);
-    against_the_lock.push(proposal(view + 1, RIVAL));
+    let mut old_view_moves_the_lock = convention.until(Phase::Commit, view + 1, NODE).split_off(1);
+    old_view_moves_the_lock.extend(convention.until(Phase::Commit, view, RIVAL));
+    old_view_moves_the_lock.push(proposal(view + 2, RIVAL));
 
-    convention.check_refusals(property, vec![second_proposal, after_another_view, against_the_lock])
+    let verdict = property
+        .forall(convention.histories(), votes_safely)
+        .and_then(|| property.every(shrink::never([old_view_moves_the_lock]), votes_safely));
+    property.require_progress(verdict, votes_for_a_proposal())
 }
 
 /// R18: a certificate is valid exactly if `2f + 1` distinct members have signed it.

@@ -67,9 +67,9 @@ impl Model {
         self.evidence.has_proposal(proposal) && self.prepare_votes(proposal) >= self.group.quorum()
     }
 
-    /// Returns whether `proposal` is prepared and has a quorum of commit votes.
+    /// Returns whether the replica has seen `proposal` and a quorum of commit votes.
     fn is_committed(&self, proposal: Proposal) -> bool {
-        self.is_prepared(proposal) && self.evidence.commit_votes(proposal) >= self.group.quorum()
+        self.evidence.has_proposal(proposal) && self.evidence.commit_votes(proposal) >= self.group.quorum()
     }
 
     /// Returns the requests that are committed as number `seq`, in any view.

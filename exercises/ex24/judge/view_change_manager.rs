@@ -28,9 +28,9 @@ pub fn complete_view_change_enters_a_higher_view_with_a_quorum(property: &mut Pr
 }
 
 /// R8: `complete_view_change` never moves to a view that lacks a quorum of distinct replicas, or
-/// that is not higher than the current one.
+/// that is not higher than the current one. A higher view is not called complete without a quorum.
 pub fn complete_view_change_rejects_old_or_unsupported_views(property: &mut PropertyRunner<Script>) -> Verdict {
-    let unrequested_views = [votes(3), complete(1), complete(0)];
+    let unrequested_views = [votes(3), is_complete(1), complete(1), complete(0)];
     let verdict = property.tolerating_panics(&[unrequested_views], |property| {
         complete_views(property, enters_only_allowed_views)
     });
@@ -47,7 +47,8 @@ fn complete_views(
     property: &mut PropertyRunner<Script>,
     predicate: fn(&Case<'_, Script>) -> Result<(), Violation>,
 ) -> Verdict {
-    let step = prop_oneof![3 => requests(), 2 => (0..=3_u64).prop_map(complete)];
+    let query = (1..=3_u64).prop_map(is_complete);
+    let step = prop_oneof![6 => requests(), 4 => (0..=3_u64).prop_map(complete), 1 => query];
     let scripts = (2..=3_u32, vec(step, 6..36)).prop_map(|(quorum, steps)| [vec![votes(quorum)], steps].concat());
 
     property.forall(scripts, predicate)
@@ -95,7 +96,7 @@ fn matches_model(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut manager = Manager::new(DEFAULT_QUORUM);
     for (at, step, response) in case.steps() {
         match (step, response) {
-            (Step::is_complete { view }, Response::is_complete(actual)) => {
+            (Step::is_complete { view }, Response::is_complete(actual)) if *view > manager.current_view => {
                 let expected = manager.has_quorum(*view);
                 ensure!(*actual == expected, Violation::wrong_value(at, expected, actual));
             }
@@ -116,6 +117,13 @@ fn enters_only_allowed_views(case: &Case<'_, Script>) -> Result<(), Violation> {
     for (at, step, response) in case.steps() {
         if let (Step::complete { view }, Response::complete(true)) = (step, response) {
             ensure!(manager.may_enter(*view), Violation::wrong_value(at, false, true));
+        }
+        if let (Step::is_complete { view }, Response::is_complete(true)) = (step, response) {
+            let is_past = *view <= manager.current_view;
+            ensure!(
+                is_past || manager.has_quorum(*view),
+                Violation::wrong_value(at, false, true)
+            );
         }
         manager.record(step, response);
     }

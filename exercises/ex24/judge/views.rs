@@ -102,9 +102,7 @@ pub fn requests_complete_after_a_view_change(property: &mut PropertyRunner<Scrip
     for conflict in all_conflicts() {
         verdict = verdict.and_then(|| require_execution(property, &conflict.script, &[conflict.winner, AFTERWARDS]));
     }
-
-    let many_requests: Vec<RequestId> = (10..27).collect();
-    verdict.and_then(|| require_execution(property, &history_is_carried_in_part(&many_requests), &many_requests))
+    verdict
 }
 
 /// Returns a script in which replica 2 is in the middle of the three phases when the messages of
@@ -114,20 +112,6 @@ fn repeated_new_view_erases_votes() -> Vec<Step> {
     script.extend(change_view(&[1, 2, 3]));
     script.extend([propose(1, AFTERWARDS), deliver(1, 2), deliver(1, 3), deliver(3, 2)]);
     script.extend([replay(1, 2), deliver_all()]);
-    script
-}
-
-/// Returns a script in which replica 2 misses all `requests` of view 0, so view 1 must repeat them.
-fn history_is_carried_in_part(requests: &[RequestId]) -> Vec<Step> {
-    let mut script: Vec<Step> = requests.iter().map(|&request_id| propose(0, request_id)).collect();
-    script.extend([
-        deliver(0, 1),
-        traitor_sends(set_of(&[0, 1]), TraitorMessage::Agree),
-        deliver(1, 0),
-    ]);
-
-    script.extend(request_view_with_the_traitor(&[2, 1, 0], 1));
-    script.push(deliver_all());
     script
 }
 

@@ -46,7 +46,8 @@ impl Group {
     /// Returns the smallest size at which any two quorums share `f + 1` replicas, and therefore an
     /// honest one. This is `2f + 1` for a group of `3f + 1`, and larger for other group sizes.
     pub(crate) fn quorum(self) -> u32 {
-        (self.total + max_faults_for_nodes(self.total) + 1).div_ceil(2)
+        let faults = (self.total - 1) / 3;
+        (self.total + faults + 1).div_ceil(2)
     }
 
     /// Returns whether this many distinct replicas form a quorum.

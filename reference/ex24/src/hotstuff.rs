@@ -63,15 +63,19 @@ impl HotStuffReplica {
     /// A replica of a group of four.
     #[must_use]
     pub fn new(id: u64) -> Self {
-        Self::with_nodes(id, 4)
+        Self::in_group(id, Group { total: 4 })
     }
 
     /// A replica of the group `0..total_nodes`.
     #[must_use]
     pub fn with_nodes(id: u64, total_nodes: u32) -> Self {
+        Self::in_group(id, Group { total: total_nodes })
+    }
+
+    fn in_group(id: u64, group: Group) -> Self {
         Self {
             _id: id,
-            group: Group { total: total_nodes },
+            group,
             view: 0,
             voted: None,
             locked_qc: None,

@@ -142,8 +142,7 @@ impl Model {
                 }
                 if !committed.contains(&EMPTY) {
                     let executable = self.executable();
-                    let expected =
-                        format!("at most the requests {executable:?}, which are prepared and committed in order");
+                    let expected = format!("at most the requests {executable:?}, which are committed in order");
                     return Err(Violation::new(self.at, expected, format!("{log:?}"))
                         .rule("R13: a request is executed once, in order, after `2f + 1` valid commits."));
                 }

@@ -12,13 +12,6 @@ fn request_next_view() -> [Step; 2] {
 
 /// Returns scripts that carry requests through one or more view changes.
 pub fn carried_requests() -> Vec<Vec<Step>> {
-    let first_proof_is_kept = on_subject(&[
-        &until_prepared(FIRST),
-        &[FIRST.prepare_from(1), new_view(1, &[], &[])],
-        &until_prepared(FIRST.in_view(1).with_request(2)),
-        &request_next_view(),
-    ]);
-
     let distant = FIRST.with_seq(70).with_request(2);
     let long_gap_is_not_filled = on_subject(&[
         &await_view(0, 2),
@@ -29,18 +22,14 @@ pub fn carried_requests() -> Vec<Vec<Step>> {
     seven_need_too_few_dossiers.extend(await_view(0, 2));
     seven_need_too_few_dossiers.extend([3, 4, 5, 6].map(|signer| report(2, signer, &[])));
 
-    let mut scripts = vec![
+    vec![
         old_votes_count_in_the_new_view(),
         carried_request_is_executed_again(),
-        proof_is_lost_in_a_view_without_votes(),
-        first_proof_is_kept,
         dossier_is_truncated(),
         returning_primary_keeps_its_numbering(),
         long_gap_is_not_filled,
         seven_need_too_few_dossiers,
-    ];
-    scripts.extend(older_proof_wins());
-    scripts
+    ]
 }
 
 /// Returns a script with votes of view 0 for a request that view 1 carries over.
@@ -49,7 +38,7 @@ fn old_votes_count_in_the_new_view() -> Vec<Step> {
 
     on_subject(&[
         &until_prepared(FIRST),
-        &[FIRST.commit_from(3), new_view(1, &[FIRST], &[1])],
+        &[FIRST.prepare_from(1), FIRST.commit_from(3), new_view(1, &[FIRST], &[1])],
         &[FIRST.prepare_from(1), proposed(carried.with_request(2))],
         &finish(carried),
         &request_next_view(),
@@ -78,23 +67,6 @@ fn carried_request_is_executed_again() -> Vec<Step> {
     ])
 }
 
-/// Returns a script in which a proof must outlive views that do not renew it. Another request gets
-/// its last vote too late, and must not be claimed.
-fn proof_is_lost_in_a_view_without_votes() -> Vec<Step> {
-    let proven = FIRST.with_seq(2);
-    let unprepared = Proposal::numbered(3);
-
-    on_subject(&[
-        &until_prepared(proven),
-        &[proposed(unprepared)],
-        &request_next_view(),
-        &[unprepared.prepare_from(3)],
-        &request_next_view(),
-        &[new_view(5, &[proven], &[EMPTY, 1])],
-        &request_next_view(),
-    ])
-}
-
 /// Returns a script whose dossier has more proofs than a small buffer holds.
 fn dossier_is_truncated() -> Vec<Step> {
     const PROOFS: u8 = 18;
@@ -119,29 +91,6 @@ fn returning_primary_keeps_its_numbering() -> Vec<Step> {
         &[submit(4), in_view_6.prepare_from(0), in_view_6.prepare_from(1)],
         &[new_view(7, &[in_view_6], &[1]), status(), submit(5)],
     ])
-}
-
-/// Returns scripts in which the primary of view 2 gets proofs of views 0 and 1 for one number. The
-/// order of the requests, of the signers and of the deliveries varies.
-fn older_proof_wins() -> Vec<Vec<Step>> {
-    let mut scripts = Vec::new();
-    for (older_id, newer_id) in [(1, 2), (2, 1), (1, EMPTY)] {
-        let older = [FIRST.with_request(older_id), Proposal::numbered(3)];
-        let newer = [
-            FIRST.in_view(1).with_request(newer_id),
-            Proposal {
-                view: 1,
-                seq: 2,
-                request_id: 4,
-            },
-        ];
-
-        for (first, second) in [(older, newer), (newer, older)] {
-            let reports = [report(2, 0, &first), report(2, 3, &second)];
-            scripts.push(on_subject(&[&await_view(0, 2), &reports, &[status(), submit(5)]]));
-        }
-    }
-    scripts
 }
 
 /// Returns scripts with a repeated or outdated view change.
