@@ -276,6 +276,8 @@ fn test_guard_belongs_to_its_client() {
     let guard = client.acquire_with_auto_renew(&mut service, name("backup"), Duration::from_secs(300));
     assert!(guard.is_ok(), "the lock is free");
 
-    let holder = service.get_lock_info(&name("backup")).map(|info| info.holder);
-    assert_eq!(holder, Some(name("ada")));
+    match ask(&mut service, "backup", "bob", None) {
+        AcquireResult::AlreadyHeld { holder, .. } => assert_eq!(holder, "ada"),
+        other => panic!("ada holds the lock, but the answer is {other:?}"),
+    }
 }

@@ -33,6 +33,7 @@ pub fn held_lock_is_not_granted_to_another_client(property: &mut PropertyRunner<
         stale_guard_shortens_the_next_lease(),
         sweep_comes_before_the_end(),
         vec![age_counts_from_the_first_grant()],
+        full_table_evicts_a_lock(),
     ];
     check(property, &[Rule::Exclusion], fixed.concat())
 }
@@ -58,6 +59,16 @@ fn stale_guard_shortens_the_next_lease() -> Vec<Vec<Step>> {
             next.contend(),
         ];
         scripts.push(with_ticks(&start, tick_expired, GUARD_MS, &end));
+    }
+    scripts
+}
+
+/// Returns scripts that acquire many locks, and then request each lock as another client.
+fn full_table_evicts_a_lock() -> Vec<Vec<Step>> {
+    let mut scripts = many(PAST_U8, &[], |lease| vec![lease.acquire(LONG)], &[]);
+    let endings = many(PAST_U8, &[], |lease| vec![lease.contend()], &[]);
+    for (script, ending) in scripts.iter_mut().zip(endings) {
+        script.extend(ending);
     }
     scripts
 }
