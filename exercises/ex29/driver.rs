@@ -182,15 +182,19 @@ impl Discovery for Driver {
         sorted(instances)
     }
 
-    fn register_checked(&mut self, instance: Instance, health: Health) -> bool {
+    fn register_with_check(&mut self, instance: Instance) -> bool {
         let check = HealthCheck {
             http: None,
             tcp: Some(format!("{}:{}", instance.address, instance.port)),
             interval: Duration::from_secs(3600),
             timeout: Duration::from_secs(1),
         };
+        self.add_instance(instance, Some(check))
+    }
+
+    fn register_checked(&mut self, instance: Instance, health: Health) -> bool {
         let id = instance.id.clone();
-        self.add_instance(instance, Some(check)) && self.report_health(&id, health)
+        self.register_with_check(instance) && self.report_health(&id, health)
     }
 
     fn update_check(&mut self, id: String, health: Health) -> bool {

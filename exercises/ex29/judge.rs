@@ -50,6 +50,19 @@ fn instance() -> impl Strategy<Value = Instance> {
     })
 }
 
+/// Generates a script in which an instance with a check replaces an instance of another service.
+/// Only the old service is read, because the health of the new instance is unspecified.
+fn checked_replacement() -> impl Strategy<Value = Vec<Step>> {
+    instance().prop_map(|old| {
+        let mut new = old.clone();
+        new.name = "web-checked".into();
+        new.address = "127.0.0.1".into();
+
+        let read = healthy(old.name.clone());
+        vec![register_service(old), register_with_check(new), read]
+    })
+}
+
 fn address_records() -> impl Strategy<Value = Step> {
     (one_of(HOSTS), any::<u8>()).prop_map(|(name, last_byte)| add_address(name, last_byte))
 }
@@ -71,14 +84,8 @@ fn get_returns_the_last_value_written(property: &mut PropertyRunner<Script>) -> 
     /// IDs that outlast a script, even if a submission takes them for seconds.
     const LEASES: std::ops::Range<i64> = 3600..3603;
 
-    let verdict = compare(property, prop_oneof![puts(), one_of(KEYS).prop_map(get)]);
-
-    // `put_with_lease` is not a core operation, so the method may be unwritten.
-    if !property.returns(&[put_leased("web".into(), "a".into(), LEASES.start)]) {
-        return verdict;
-    }
     let leased_puts = (one_of(KEYS), value(), LEASES).prop_map(|(key, value, lease)| put_leased(key, value, lease));
-    verdict.and_then(|| compare(property, prop_oneof![puts(), leased_puts, one_of(KEYS).prop_map(get)]))
+    compare(property, prop_oneof![puts(), leased_puts, one_of(KEYS).prop_map(get)])
 }
 
 /// R2: `get_prefix` finds all keys that begin with the prefix, and no others.
@@ -109,6 +116,7 @@ fn registered_instances_are_found(property: &mut PropertyRunner<Script>) -> Verd
         one_of(SERVICES).prop_map(healthy)
     ];
     let verdict = compare(property, steps);
+    let verdict = verdict.and_then(|| property.cases(4).forall(checked_replacement(), matches_reference));
 
     let write = |port| {
         register_service(Instance {

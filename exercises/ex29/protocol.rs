@@ -63,6 +63,8 @@ runner::protocol! {
         fn kv_get(key: String) -> Option<Vec<u8>> => "consul.kv_get({key:?}).await?";
         /// Registers an instance without a check.
         fn register_service(instance: Instance) -> bool => "consul.register_service(/* {instance:?}, without a check */).await.is_ok()";
+        /// Registers an instance with a check.
+        fn register_with_check(instance: Instance) -> bool => "consul.register_service(/* {instance:?}, with a check */).await.is_ok()";
         /// Lists the healthy instances of a service.
         fn healthy(service: String) -> Vec<Instance> => "consul.healthy_services({service:?}).await?";
 
