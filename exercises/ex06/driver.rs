@@ -41,8 +41,8 @@ pub struct Driver {
     broker: MessageBroker,
     /// The number of messages made so far.
     message_count: usize,
-    /// The topics that the broker has.
-    topics: VecSet<Slot>,
+    /// The number of partitions of each topic that the broker has.
+    topics: VecMap<Slot, u32>,
     /// The number of messages that were published to each partition.
     published: VecMap<Place, u64>,
     members: VecMap<Client, Subscription>,
@@ -58,7 +58,7 @@ impl Default for Driver {
         Self {
             broker: MessageBroker::new(BrokerConfig::default()),
             message_count: 0,
-            topics: VecSet::new(),
+            topics: VecMap::new(),
             published: VecMap::new(),
             members: VecMap::new(),
             held: VecMap::new(),

@@ -1,7 +1,7 @@
 //! Group membership, and the discovery of the partitions that each member owns.
 
 use super::{Driver, Subscription, acks, group_refusal, polling, trace_request};
-use ex06::{DeliverySemantics, TopicConfig};
+use ex06::DeliverySemantics;
 use ex06_protocol::{Client, Refusal, Semantics, Share, Slot, topic_name};
 use runner::collections::VecSet;
 
@@ -21,7 +21,7 @@ fn delivery_semantics(semantics: Semantics) -> DeliverySemantics {
 /// Joins the group with those topics of `subscription` that exist. Does nothing if none exists or
 /// if `client` is a member already, because the statement leaves these cases open.
 pub(super) fn join(driver: &mut Driver, client: Client, mut subscription: Subscription) -> Result<(), Refusal> {
-    subscription.topics.retain(|topic| driver.topics.contains(topic));
+    subscription.topics.retain(|topic| driver.topics.contains_key(topic));
     if subscription.topics.is_empty() || driver.members.contains_key(&client) {
         return Ok(());
     }
@@ -74,7 +74,7 @@ pub(super) fn discover_shares(driver: &mut Driver, group: Slot, topic: Slot) -> 
         consume_everything(driver, *client, &name);
     }
 
-    publish_to_every_partition(driver, &name);
+    publish_to_every_partition(driver, topic);
 
     let mut shares = Vec::new();
     for client in subscribers {
@@ -108,9 +108,8 @@ fn consume_everything(driver: &mut Driver, client: Client, topic: &str) -> Vec<u
 
 /// Publishes messages with different keys until each partition of `topic` has received one, or
 /// until [`MAX_KEYS`] keys were tried.
-fn publish_to_every_partition(driver: &mut Driver, topic: &String) {
-    let config: Option<TopicConfig> = driver.broker.get_topic_config(topic);
-    let partitions = config.map_or(0, |config| config.partitions);
+fn publish_to_every_partition(driver: &mut Driver, topic: Slot) {
+    let partitions = driver.topics.get(&topic).copied().unwrap_or(0);
     let mut unreached: VecSet<u32> = (0..partitions).collect();
 
     for number in 0..MAX_KEYS {
@@ -119,7 +118,7 @@ fn publish_to_every_partition(driver: &mut Driver, topic: &String) {
         }
 
         let message = driver.next_message(Some(format!("user-{number}").into_bytes()));
-        if let Ok(receipt) = driver.broker.publish(topic, message) {
+        if let Ok(receipt) = driver.broker.publish(&topic_name(topic), message) {
             unreached.remove(&receipt.partition);
         }
     }

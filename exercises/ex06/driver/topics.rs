@@ -21,13 +21,14 @@ pub(super) fn create(driver: &mut Driver, topic: Slot, partitions: u16) -> Resul
 
 /// Creates a topic from `config`, and records that `topic` exists.
 pub(super) fn create_from(driver: &mut Driver, topic: Slot, config: TopicConfig) -> Result<(), Refusal> {
+    let partitions = config.partitions;
     match driver.broker.create_topic(config) {
         Ok(()) => {}
         Err(BrokerError::TopicAlreadyExists(name)) => return Err(Refusal::TopicAlreadyExists(name)),
         Err(_) => return Err(Refusal::Other),
     }
 
-    driver.topics.insert(topic);
+    driver.topics.insert(topic, partitions);
     if topic == DEAD_LETTERS {
         // This slot names the dead letter topic of topic 0.
         driver.unread_dead_letters.insert(0);

@@ -7,7 +7,7 @@ use proptest::prelude::*;
 use crate::judge::generators::{after, after_any, polling, publishing};
 use crate::judge::model::{IN_ORDER, Rule, obeys};
 use crate::judge::progress::require_delivery;
-use crate::judge::scenarios::{compare, fill, subscribe};
+use crate::judge::scenarios::{compare, repeated, subscribe};
 use crate::judge::{ALICE, ALICE_IN_B, BOB, CASES, FEW_CASES, TOPIC, TOPIC_B};
 
 /// The `max_unacked_messages` of most fixed scripts. Each of their polls either fits in the limit
@@ -35,18 +35,16 @@ pub fn unacknowledged_messages_are_limited(property: &mut PropertyRunner<Script>
 /// Returns a script in which the consumer `full` reaches its limit. The consumer `other` must still
 /// read another topic, and its acknowledgement must free no room for `full`.
 fn consumers_share_the_limit(full: Client, other: Client) -> Vec<Step> {
-    vec![
+    let mut script = vec![
         limit_unacked(LIMIT),
         create(TOPIC, 1),
         create(TOPIC_B, 1),
         subscribe(full, &[TOPIC]),
         subscribe(other, &[TOPIC_B]),
-        fill(TOPIC, 4),
-        fill(TOPIC_B, 4),
-        poll(full, LIMIT.into()),
-        consume(other, LIMIT.into()),
-        poll(full, 1),
-    ]
+    ];
+    script.extend(repeated(&[publish(TOPIC, None), publish(TOPIC_B, None)], 4));
+    script.extend([poll(full, LIMIT.into()), consume(other, LIMIT.into()), poll(full, 1)]);
+    script
 }
 
 /// R10: `max_unacked_messages` never stops an `AtMostOnce` consumer.

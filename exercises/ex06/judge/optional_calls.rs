@@ -1,39 +1,27 @@
 //! The calls that critical histories contain only if they return.
 //!
-//! A method outside the core API may be missing. A panic on a call that must be refused does no
-//! harm to any message. Neither may cap the mark, so each such call is first tried in a probe.
+//! A panic on a call that must be refused does no harm to any message, and must not cap the mark.
+//! So each such call is first tried in a probe.
 
 use std::collections::BTreeSet;
 
 use ex06_protocol::{Client, Script, Step, steps::*};
 use judge::PropertyRunner;
-use proptest::{collection::vec, prelude::*};
 
-use crate::judge::generators::{key, one_of_two_topics};
-use crate::judge::moves::Moves;
-use crate::judge::scenarios::{fill, published};
-use crate::judge::{ALICE, ALICE_IN_B, BOB, GROUP, GROUP_B, GROUP_C, TOPIC};
+use crate::judge::scenarios::published;
+use crate::judge::{ALICE, ALICE_IN_B, BOB, GROUP, GROUP_B};
 
 /// Changes a script before it is run.
 pub type ScriptFilter = fn(Vec<Step>) -> Vec<Step>;
 
-/// Returns whether `calls` compile and return, after one message was published.
+/// Returns whether `calls` return, after one message was published.
 fn all_return(property: &mut PropertyRunner<Script>, calls: &[Step]) -> bool {
     property.returns(&published(1, calls))
 }
 
-/// Adds to `moves` the optional calls on topics and groups that the submission returns from.
-pub fn add_optional_moves(property: &mut PropertyRunner<Script>, moves: &mut Moves) {
-    if all_return(property, &[fill(TOPIC, 1)]) {
-        let batches = (one_of_two_topics(), vec(key(), 1..5));
-        moves.add(3, batches.prop_map(|(topic, keys)| publish_batch(topic, keys)));
-    }
-
-    let rebalance_known_unknown_and_empty_groups =
-        [rebalance(GROUP), rebalance(GROUP_B), leave(ALICE), rebalance(GROUP)];
-    if all_return(property, &rebalance_known_unknown_and_empty_groups) {
-        moves.add(1, (GROUP..=GROUP_C).prop_map(rebalance));
-    }
+/// Returns whether `rebalance_group` returns for an unknown group and for a group without members.
+pub fn can_rebalance_any_group(property: &mut PropertyRunner<Script>) -> bool {
+    all_return(property, &[rebalance(GROUP_B), leave(ALICE), rebalance(GROUP)])
 }
 
 /// Returns a filter that removes the calls of non-members from a script. If the submission returns

@@ -1,24 +1,25 @@
 //! The critical check of order and loss in a partition, and the function with which critical checks
-//! run their histories. The other critical checks are in `redelivery` and `contents`.
+//! run their histories.
 
 use ex06_protocol::{Script, Slot, Step, steps::*};
 use judge::{PropertyRunner, Verdict, Violation};
-use proptest::prelude::*;
+use proptest::{collection::vec, prelude::*};
 
 use crate::judge::bursts::check_publishing_bursts;
-use crate::judge::generators::SEMANTICS;
+use crate::judge::generators::{SEMANTICS, key, one_of_two_topics};
 use crate::judge::histories::{
     LOW_LIMIT, TIME_GOES_ON, histories, histories_with_brief_retention, histories_with_expiry,
     histories_with_old_messages,
 };
 use crate::judge::moves::{Part, ordinary_moves};
-use crate::judge::optional_calls::{ScriptFilter, add_optional_moves, non_member_filter};
+use crate::judge::optional_calls::{ScriptFilter, can_rebalance_any_group, non_member_filter};
 use crate::judge::progress::require_delivery;
 use crate::judge::requirements::delivery_is_safe;
 use crate::judge::scenarios::{configured, create_with_retention, published, repeated, subscribe};
 use crate::judge::timing::{FIRST_RETENTION_MS, check_in_time, outlast, timed};
 use crate::judge::{
-    ALICE, ALICE_IN_B, BRIEF_MS, CASES, Case, GROUP, GROUP_B, PAST_A_BATCH, SLEEPING_CASES, TOPIC, TOPIC_B,
+    ALICE, ALICE_IN_B, BRIEF_MS, CASES, Case, DEFAULT_RETENTION_MS, GROUP, GROUP_B, PAST_A_BATCH, SLEEPING_CASES,
+    TOPIC, TOPIC_B,
 };
 
 /// The number of histories for each pair of features, such as rejections and a limit.
@@ -72,9 +73,11 @@ pub fn partitions_are_delivered_in_order_without_loss(property: &mut PropertyRun
         },
     ];
     let fixed = [reading_mistakes(), retention_mistakes()].concat();
+    let second_creation_empties_the_topic = published(2, &[create(TOPIC, 1), drain(GROUP)]);
 
     let mut verdict = check_histories(property, samples, filter, delivery_is_safe)
         .and_then(|| property.every(fixed.into_iter().map(filter), delivery_is_safe))
+        .and_then(|| property.every_unless_panic([second_creation_empties_the_topic], delivery_is_safe))
         .and_then(|| {
             check_in_time(
                 property,
@@ -91,13 +94,17 @@ pub fn partitions_are_delivered_in_order_without_loss(property: &mut PropertyRun
     verdict
 }
 
-/// Generates histories of one group for each guarantee, with each optional call that
-/// the submission returns from.
+/// Generates histories of one group for each guarantee, with batches and rebalances.
 fn histories_with_all_calls(property: &mut PropertyRunner<Script>) -> Part {
     let group_count = SEMANTICS.len() as Slot;
 
     let mut moves = ordinary_moves(group_count);
-    add_optional_moves(property, &mut moves);
+
+    let batches = (one_of_two_topics(), vec(key(), 1..5));
+    moves.add(3, batches.prop_map(|(topic, keys)| publish_batch(topic, keys)));
+    if can_rebalance_any_group(property) {
+        moves.add(1, (0..group_count).prop_map(rebalance));
+    }
     histories(&[], group_count, &moves)
 }
 
@@ -151,7 +158,19 @@ fn retention_mistakes() -> Vec<Vec<Step>> {
         ],
     );
 
-    vec![emptied_partition_reuses_offsets, cleanup_removes_consumed_messages]
+    let shorter_retention_wins = vec![
+        retention(BRIEF_MS),
+        create_with_retention(TOPIC, DEFAULT_RETENTION_MS),
+        subscribe(ALICE, &[TOPIC]),
+        publish(TOPIC, None),
+        cleanup(),
+        drain(GROUP),
+    ];
+    vec![
+        emptied_partition_reuses_offsets,
+        cleanup_removes_consumed_messages,
+        shorter_retention_wins,
+    ]
 }
 
 /// Returns a script in which a cleanup removes four messages and keeps two. Then a group that holds

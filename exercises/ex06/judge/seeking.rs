@@ -1,14 +1,14 @@
 //! Checks of seeking.
 
 use ex06_protocol::{Script, Semantics, Step, steps::*};
-use judge::{PropertyRunner, Verdict};
+use judge::{PropertyRunner, Verdict, with_suffix};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 use crate::judge::generators::{after, key, polling, polling_by, publishing};
-use crate::judge::model::{SEEKING, obeys};
+use crate::judge::model::{SAFE, SEEKING, obeys};
 use crate::judge::progress::require_delivery;
 use crate::judge::scenarios::{empty_topic, fill, subscribe};
-use crate::judge::{ALICE, ALICE_IN_B, CASES, TOPIC};
+use crate::judge::{ALICE, ALICE_IN_B, CASES, GROUP, GROUP_B, TOPIC};
 
 /// Generates a seek by Alice in one of the `partition_count` partitions of the first topic.
 fn seeking(partition_count: u8) -> impl Strategy<Value = Step> {
@@ -52,7 +52,9 @@ pub fn seeking_moves_one_partition_of_one_group(property: &mut PropertyRunner<Sc
         2 => seeking(PARTITIONS),
     ];
 
-    let verdict = property.cases(CASES).forall(after(setup, steps, 20), obeys(SEEKING));
+    let ending = [drain(GROUP), drain(GROUP_B)];
+    let scripts = with_suffix(after(setup, steps, 20), &ending);
+    let verdict = property.cases(CASES).forall(scripts, obeys(SAFE));
     require_delivery(property, Semantics::AtLeastOnce, verdict)
 }
 
