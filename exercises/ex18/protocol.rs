@@ -154,6 +154,9 @@ pub type Pending = BTreeMap<String, Vec<u32>>;
 #[must_use]
 pub fn name(letter: char, number: Slot) -> String {
     match number {
+        // Kafka allows only `[A-Za-z0-9._-]` in a topic's name, and refuses `t1_a` beside `t1.a`.
+        202 if letter == 't' => "t1_b".to_owned(),
+        205 if letter == 't' => "t1-a".to_owned(),
         200 => format!("{}1", letter.to_ascii_uppercase()),
         201 => format!("{letter}1.a"),
         202 => format!("{letter}1_a"),

@@ -210,5 +210,4 @@ async fn test_redis_unknown_group() {
     redis.xadd("stream1", fields(&[("data", "value")])).await.unwrap();
     let refused: Result<_, RedisError> = redis.xreadgroup("nobody", "c", "stream1", None).await;
     assert!(refused.is_err(), "the group is unknown");
-    assert_eq!(redis.xack("stream1", "nobody", &["1-1"]).await.unwrap(), 0);
 }

@@ -152,9 +152,14 @@ pub(super) fn config(host: &str, group: Option<Slot>, reset: Reset) -> KafkaConf
         config.auto_offset_reset = "latest".to_owned();
     }
     if let Some(group) = group {
-        config = config.group_id(&name('g', group));
+        config = with_group(config, group);
     }
     config
+}
+
+/// Names the group. Clients without a group still work if the submission lacks `group_id`.
+fn with_group(config: KafkaConfig, group: Slot) -> KafkaConfig {
+    config.group_id(&name('g', group))
 }
 
 /// Puts a new consumer into `slot` and subscribes it. With `latest`, returns the result of a first

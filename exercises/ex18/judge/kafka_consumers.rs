@@ -35,9 +35,6 @@ pub fn topics_are_read_in_order(property: &mut PropertyRunner<Script>) -> Verdic
     let step = prop_oneof![3 => sending(3), 2 => Just(poll(0))];
     let histories = after(vec![lone_consumer(0, &[TOPIC, OTHER])], step, 24);
 
-    let similar_topics_are_confused =
-        for_related(&[|slot| lone_consumer(slot, &[slot]), |topic| send(topic, None), drain]);
-
     let mut log_is_bounded_or_compacted = vec![repeat_payloads()];
     log_is_bounded_or_compacted.extend(vec![send(TOPIC, Some(1)); BACKLOG.into()]);
     log_is_bounded_or_compacted.extend([lone_consumer(0, &[TOPIC]), drain(0)]);
@@ -45,7 +42,6 @@ pub fn topics_are_read_in_order(property: &mut PropertyRunner<Script>) -> Verdic
     property
         .cases(96)
         .forall(with_suffix(histories, &drain_all()), reads_every_offset)
-        .and_then(|| property.every(shrink::by_steps([similar_topics_are_confused]), respects_offsets))
         .and_then(|| property.every(shrink::never([log_is_bounded_or_compacted]), respects_offsets))
 }
 

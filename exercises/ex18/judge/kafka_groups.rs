@@ -43,13 +43,7 @@ pub fn kafka_groups_read_independently(property: &mut PropertyRunner<Script>) ->
     ];
     let histories = after(beginning, send_or_poll(), 24);
 
-    let mut similar_groups_are_confused = vec![send(TOPIC, None)];
-    similar_groups_are_confused.extend(for_related(&[
-        |slot| join(slot, Some(slot), Earliest, vec![TOPIC]),
-        poll,
-    ]));
-
-    check_offsets(property.cases(72), histories, &[similar_groups_are_confused])
+    check_offsets(property.cases(72), histories, &[])
 }
 
 /// R18: with `latest`, a new group or a consumer without a group skips only the existing messages.

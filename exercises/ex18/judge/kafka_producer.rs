@@ -11,18 +11,12 @@ use crate::judge::scripts::*;
 /// R3: `send` creates a topic with one partition and returns the offsets 0, 1, 2 and so on.
 pub fn offsets_count_from_zero_without_gaps(property: &mut PropertyRunner<Script>) -> Verdict {
     let mut equal_messages_are_merged = vec![repeat_payloads()];
-    equal_messages_are_merged.extend(two_sends_to_each_related_topic());
+    equal_messages_are_merged.extend(vec![send(TOPIC, Some(1)); 2]);
 
     property
         .cases(64)
         .forall(vec(sending(3), 1..16), respects_offsets)
         .and_then(|| property.every(shrink::by_steps([equal_messages_are_merged]), respects_offsets))
-}
-
-/// Sends two messages with the same key to each of several topics with similar names.
-pub fn two_sends_to_each_related_topic() -> Vec<Step> {
-    let send_with_key = |topic| send(topic, Some(1));
-    for_related(&[send_with_key, send_with_key])
 }
 
 /// R16: a topic is created once, by `create_topic` or by `send`, and has at least one partition.

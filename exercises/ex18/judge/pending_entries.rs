@@ -19,7 +19,7 @@ fn acknowledging() -> impl Strategy<Value = Step> {
 }
 
 /// R14: `xack` counts each pending entry once, whichever consumer received it, and ignores other
-/// IDs.
+/// IDs and unknown groups.
 pub fn xack_counts_only_pending_entries(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![
         1 => adding(1),
@@ -27,7 +27,8 @@ pub fn xack_counts_only_pending_entries(property: &mut PropertyRunner<Script>) -
         3 => acknowledging(),
     ];
     let histories = after(stream_with_group(), step, 14);
-    let ending = [group_ack(STREAM, GROUP, vec![0, 1, 2])];
+    let in_unknown_group = group_ack(STREAM, OTHER, vec![0]);
+    let ending = [in_unknown_group, group_ack(STREAM, GROUP, vec![0, 1, 2])];
 
     // Old entries must stay pending, and acknowledged entries must stay in the stream.
     let oldest_entries_in_reverse = (0..=u8::MAX).rev().collect();

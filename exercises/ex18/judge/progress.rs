@@ -5,13 +5,13 @@ use judge::{Progress, PropertyRunner, Verdict};
 
 use crate::judge::scripts::drain_all;
 
-/// Fails a passing `verdict` unless a draining step of `script` returns a message.
+/// Fails a passing `verdict` unless a reading step of `script` returns a message.
 pub fn require_delivery(property: &mut PropertyRunner<Script>, verdict: Verdict, script: &[Step]) -> Verdict {
     let progress = Progress::new(script, "no message is delivered", |response| match response {
         Response::poll_all(records) => !records.is_empty(),
         Response::receive_all(Some(drained)) => !drained.payloads.is_empty(),
         Response::take_all(payloads) => !payloads.is_empty(),
-        Response::group_read_all(entries) => !entries.is_empty(),
+        Response::group_read_all(entries) | Response::read(Some(entries)) => !entries.is_empty(),
         _ => false,
     });
     property.require_progress(verdict, progress)

@@ -6,6 +6,7 @@ use proptest::sample::select;
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::bursts::{BURST, loses_no_message};
+use crate::judge::model::delivers_once;
 use crate::judge::races::{check_races, redis_races};
 use crate::judge::redis::count;
 use crate::judge::safety::{Scripts, check_delivery};
@@ -137,7 +138,7 @@ pub fn stream_readers_skip_and_repeat_nothing(property: &mut PropertyRunner<Scri
 
     let scripts = Scripts {
         ending: for_each_group(group_read_all),
-        progress: vec![add(STREAM, 1), create_stream_group(), group_read_all(STREAM, GROUP)],
+        progress: vec![add(STREAM, 1), read(STREAM, START, None)],
         fixed: vec![
             sequence_numbers_compare_as_text(),
             similar_streams_are_confused(),
@@ -145,18 +146,11 @@ pub fn stream_readers_skip_and_repeat_nothing(property: &mut PropertyRunner<Scri
         ],
     };
 
-    // `xack` is not a core operation, so it may be missing.
-    let can_acknowledge = property.returns(&[
-        add(STREAM, 1),
-        create_stream_group(),
-        group_ack(STREAM, GROUP, vec![0, 1]),
-    ]);
-    let histories = histories(stream_step()).prop_map(move |mut script| {
-        script.retain(|step| can_acknowledge || !matches!(step, Step::group_ack { .. }));
-        script
-    });
+    let create_and_read = [create_stream_group(), group_read_all(STREAM, GROUP)];
+    let second_creation_resets_the_group = [&[add(STREAM, 2)][..], &create_and_read, &create_and_read].concat();
 
-    check_delivery(property, histories, scripts)
+    check_delivery(property, histories(stream_step()), scripts)
+        .and_then(|| property.every_unless_panic([second_creation_resets_the_group], delivers_once))
         .and_then(|| check_races(property, redis_races()))
         .and_then(|| property.burst(&[add_burst(BURST)], loses_no_message))
 }
