@@ -142,6 +142,18 @@ impl Gossip for Driver {
         wait(&self.runtime, cluster.tell(node, updates));
     }
 
+    fn run_rounds(&mut self, count: u32) {
+        let cluster = self.cluster.get_or_insert_with(Cluster::empty);
+        for _ in 0..count {
+            wait(&self.runtime, cluster.round());
+        }
+    }
+
+    fn change_address(&mut self, node: Node, port: u16) -> bool {
+        let cluster = self.cluster.get_or_insert_with(Cluster::empty);
+        wait(&self.runtime, cluster.change_address(node, port))
+    }
+
     fn settle(&mut self) -> Option<Node> {
         let cluster = self.cluster.get_or_insert_with(Cluster::empty);
         wait(&self.runtime, cluster.settle())

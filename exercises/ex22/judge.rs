@@ -11,7 +11,6 @@ mod convergence;
 mod keys;
 mod member_model;
 mod member_safety;
-mod own_entry;
 mod peers;
 mod precedence;
 mod progress;

@@ -251,8 +251,8 @@ runner::protocol! {
         fn push(updates: Vec<Update>) -> Message => "node.handle_data(GossipMessage::Push(/* {updates:?} */)).await";
         /// Delivers a `Pull`.
         fn pull() -> Message => "node.handle_data(GossipMessage::Pull).await";
-        /// Delivers a `PushPull`.
-        fn push_pull(updates: Vec<Update>) -> Message => "node.handle_data(GossipMessage::PushPull(/* {updates:?} */)).await";
+        /// Delivers a `PushPull`. Returns the reply without the `updates`, which a reply may omit.
+        fn push_pull(updates: Vec<Update>) -> Message => "node.handle_data(GossipMessage::PushPull(/* {updates:?} */)).await /* without these updates */";
         /// Returns the other members, sorted.
         fn members() -> Vec<Update> => "/* without n0 */ node.members().await";
         /// Returns the node's own entry.
@@ -295,6 +295,10 @@ runner::protocol! {
         fn until_met() -> Option<u64> => "// rounds until all know all";
         /// Delivers a `Push` to a node of the cluster.
         fn tell(node: Node, updates: Vec<Update>) => "n{node}.handle_data(GossipMessage::Push(/* {updates:?} */)).await;";
+        /// Runs rounds of the cluster.
+        fn run_rounds(count: u32) => "// {count} rounds";
+        /// Announces a node again. Returns whether all list its address within [`SETTLING_ROUNDS`].
+        fn change_address(node: Node, port: u16) -> bool => "n{node}.announce(\"127.0.0.1:{port}\".into()).await /* do all nodes list this address within 100 rounds? */";
         /// Runs rounds until all member tables agree. Returns a member on which they still differ
         /// after [`SETTLING_ROUNDS`].
         fn settle() -> Option<Node> => "// rounds until all tables agree; else a member on which they differ";
@@ -324,8 +328,8 @@ runner::protocol! {
         fn set(replica: Replica, key: u8, value: u8) => "c{replica}.set(\"k{key}\".into(), \"v{value}\".into()).await;";
         /// Returns a node's own keys, sorted.
         fn own_keys(replica: Replica) -> Option<Pairs> => "c{replica}.self_node_state().await";
-        /// Returns the keys of all writers that a node knows, sorted.
-        fn keys(replica: Replica) -> Vec<(Replica, Pairs)> => "c{replica}.node_states().await";
+        /// Returns the keys that a node knows, sorted by writer. Nodes without keys are left out.
+        fn keys(replica: Replica) -> Vec<(Replica, Pairs)> => "/* nodes with keys in */ c{replica}.node_states().await";
         /// Returns the version of each writer that a node knows, sorted.
         fn versions(replica: Replica) -> Vec<(Replica, u64)> => "/* versions of */ c{replica}.node_states().await";
         /// Merges a state with these IDs, versions and keys.

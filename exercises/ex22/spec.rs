@@ -128,7 +128,8 @@ async fn test_pull_and_push_pull() {
     let GossipMessage::Push(told) = gossip.handle_data(exchange).await else {
         panic!("a `PushPull` is answered with a `Push`");
     };
-    assert_eq!(told.len(), 2);
+    assert!(told.iter().any(|member| member.id == "a"));
+    assert_eq!(gossip.members().await.len(), 2);
 }
 
 /// R5: up to `fanout` others that are alive.

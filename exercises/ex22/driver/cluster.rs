@@ -1,7 +1,7 @@
 //! A simulated cluster: messages arrive at once, and the answer comes back before the next one is
 //! sent.
 
-use super::conversions::{name, node_number, push_of_updates, to_gossip_mode, to_state};
+use super::conversions::{local_address, name, node_number, push_of_updates, to_gossip_mode, to_state};
 use ex22::{GossipMessage, GossipProtocol, MemberInfo, MemberState};
 use ex22_protocol::{DEFAULT_FANOUT, Mode, Node, SETTLING_ROUNDS, State, Update, spreading_rounds};
 use runner::collections::{VecMap, VecSet};
@@ -127,7 +127,7 @@ impl Cluster {
 
     /// Lets each node gossip once. `gossip_round` names no recipients, so its messages go to the
     /// peers that `select_peers` returns.
-    async fn round(&mut self) {
+    pub(super) async fn round(&mut self) {
         for sender in 0..self.nodes.len() as Node {
             let peers = self.node(sender).select_peers().await;
             let messages = self.node(sender).gossip_round().await;
@@ -206,6 +206,22 @@ impl Cluster {
             }
         }
         None
+    }
+
+    /// Announces `node` at `port`. Returns whether rounds bring the address to all nodes.
+    pub(super) async fn change_address(&mut self, node: Node, port: u16) -> bool {
+        let address = local_address(port);
+        if let Some(node) = self.nodes.get(usize::from(node)) {
+            node.announce(address.clone()).await;
+        }
+
+        for _ in 0..SETTLING_ROUNDS {
+            self.round().await;
+            if self.all_list(node, |entry| entry.address == address).await {
+                return true;
+            }
+        }
+        false
     }
 
     /// Delivers a `Push` of `updates` to `node`, if the cluster has that node.

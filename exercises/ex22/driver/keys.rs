@@ -140,7 +140,9 @@ impl Keys {
     }
 
     pub(super) async fn all(&mut self, replica: Replica) -> Vec<(Replica, Pairs)> {
-        self.read_writers(replica, pairs).await
+        let mut writers = self.read_writers(replica, pairs).await;
+        writers.retain(|(_, keys)| !keys.is_empty());
+        writers
     }
 
     pub(super) async fn versions(&mut self, replica: Replica) -> Vec<(Replica, u64)> {

@@ -41,7 +41,11 @@ pub(super) fn pull(driver: &mut Driver) -> Message {
 }
 
 pub(super) fn push_pull(driver: &mut Driver, updates: Vec<Update>) -> Message {
-    deliver(driver, GossipMessage::PushPull(to_member_infos(updates)))
+    let mut reply = deliver(driver, GossipMessage::PushPull(to_member_infos(updates.clone())));
+    if let Message::Push(members) = &mut reply {
+        members.retain(|member| !updates.contains(member));
+    }
+    reply
 }
 
 /// Returns the members other than `n0`, sorted.

@@ -1,9 +1,9 @@
-//! The critical check of clusters: without message loss, the member tables end up agreeing.
+//! The critical checks of clusters: without message loss, the member tables end up agreeing.
 
-use crate::judge::MODES;
 use crate::judge::updates::{state_at, update};
+use crate::judge::{MODES, NEXT_PORT, PORT};
 use ex22_protocol::{DEFAULT_FANOUT, Mode, Node, Response, SETTLING_ROUNDS, Script, State, Step, Update, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, shrink, with_suffix};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink, with_suffix};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 /// The number of nodes in a generated cluster.
@@ -18,6 +18,18 @@ pub fn member_tables_converge(property: &mut PropertyRunner<Script>) -> Verdict 
         .cases(20)
         .forall(with_suffix(histories(), &[settle()]), check_agreement)
         .and_then(|| property.every(shrink::never(fixed_scripts()), check_agreement))
+}
+
+/// R2: when a node announces a new address, all nodes come to list that address.
+pub fn new_address_reaches_all_nodes(property: &mut PropertyRunner<Script>) -> Verdict {
+    let address_change = (0..2_u16, PORT..=NEXT_PORT).prop_map(|(node, port)| change_address(node, port));
+
+    // In so old a cluster, a heartbeat that restarts does not catch up merely by counting.
+    let scripts = (select(&MODES), vec(address_change, 3..7)).prop_map(|(mode, changes)| {
+        let start = vec![cluster(2, mode, DEFAULT_FANOUT), run_rounds(2 * SETTLING_ROUNDS)];
+        [start, changes].concat()
+    });
+    property.cases(6).forall(scripts, matches_reference)
 }
 
 /// Generates a cluster, and then events that make its tables differ.

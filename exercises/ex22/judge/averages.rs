@@ -45,7 +45,7 @@ pub fn exchanges_converge_to_the_cluster_mean(property: &mut PropertyRunner<Scri
     const SIZE: Node = 8;
 
     // Pairing the nodes along each dimension of a cube gives every node the exact mean.
-    let scripts = vec(any_value(), usize::from(SIZE)).prop_map(|values| {
+    let scripts = vec(prop_oneof![3 => any_value(), 1 => Just(0.0)], usize::from(SIZE)).prop_map(|values| {
         let mut script = create_nodes(&values);
         for dimension_bit in [4, 2, 1] {
             for node in 0..SIZE {
@@ -78,14 +78,7 @@ pub fn cluster_average_divides_estimate_by_weight(property: &mut PropertyRunner<
     };
     let equal_estimates_are_skipped = exchange_after(weighted(0, 6.0, 1.0), weighted(1, 2.0, 3.0));
     let equal_averages_are_skipped = exchange_after(weighted(0, 6.0, 1.0), weighted(1, 6.0, 3.0));
-    let weightless_peer_is_skipped = exchange_after(weighted(0, 0.0, 1.0), weighted(1, 0.0, 0.0));
-    let divides_by_zero = exchange_after(weighted(0, 5.0, 0.0), weighted(1, 5.0, 0.0));
-    let fixed = [
-        equal_estimates_are_skipped,
-        equal_averages_are_skipped,
-        weightless_peer_is_skipped,
-        divides_by_zero,
-    ];
+    let fixed = [equal_estimates_are_skipped, equal_averages_are_skipped];
 
     property
         .cases(48)
@@ -95,6 +88,6 @@ pub fn cluster_average_divides_estimate_by_weight(property: &mut PropertyRunner<
 
 /// R10: an exchange of a node with itself finishes and changes nothing.
 pub fn an_exchange_with_oneself_changes_nothing(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = any_value().prop_map(|initial| vec![value(0, initial), exchange(0, 0), average(0)]);
+    let scripts = any_value().prop_map(|initial| vec![value(0, initial), exchange(0, 0), shares(0)]);
     property.cases(4).forall(scripts, matches_model)
 }

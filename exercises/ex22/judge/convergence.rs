@@ -4,23 +4,26 @@ use crate::judge::progress::About;
 use crate::judge::updates::{record, updates_without_ties};
 use ex22_protocol::State::Alive;
 use ex22_protocol::{Difference, Script, Step, steps::*};
-use judge::{PropertyRunner, Verdict, matches_reference};
+use judge::{PropertyRunner, Verdict, matches_reference, shrink};
 use proptest::prelude::*;
 
-const DIFFERENCES: [Difference; 6] = [
-    Difference::Nothing,
-    Difference::LastSeen,
+const DIFFERENCES: [Difference; 4] = [
     Difference::Heartbeat,
     Difference::Missing,
     Difference::More,
     Difference::Another,
 ];
 
-/// R7: two nodes have converged after a `PushPull` and its reply.
+/// R7: two nodes have converged after a `PushPull` and its reply, whatever `last_seen` is.
 pub fn two_nodes_converge_after_push_pull(property: &mut PropertyRunner<Script>) -> Verdict {
     let tables = (updates_without_ties(), updates_without_ties());
     let scripts = tables.prop_map(|(known_to_a, known_to_b)| vec![meet(known_to_a, known_to_b)]);
-    let verdict = property.cases(48).forall(scripts, matches_reference);
+    let equal_tables = vec![agree(4, Difference::LastSeen), compare(Vec::new(), Vec::new())];
+
+    let verdict = property
+        .cases(48)
+        .forall(scripts, matches_reference)
+        .and_then(|| property.every([equal_tables], matches_reference));
     property.require_progress(verdict, About::Oneself.progress())
 }
 
@@ -31,13 +34,13 @@ pub fn check_convergence_compares_members_and_heartbeats(property: &mut Property
         scripts.extend(DIFFERENCES.map(|difference| vec![agree(more_members, difference)]));
     }
 
-    let empty_table_is_special = vec![compare(Vec::new(), Vec::new())];
+    let tables_never_agree = vec![meet(Vec::new(), Vec::new())];
     let large_table_is_compared_in_part = vec![agree(98, Difference::Heartbeat), agree(299, Difference::More)];
-    scripts.extend([empty_table_is_special, large_table_is_compared_in_part]);
+    scripts.extend([tables_never_agree, large_table_is_compared_in_part]);
 
     scripts.push(heartbeats_are_summed());
 
-    property.every(scripts, matches_reference)
+    property.every(shrink::never(scripts), matches_reference)
 }
 
 /// Returns a script that compares two tables in which the heartbeats of n1 and n2 are swapped.

@@ -1,11 +1,12 @@
 //! Keys and versions (R11, R12). No node restarts, because the statement leaves that case open.
 
+use crate::judge::PAST_A_BATCH;
 use crate::judge::progress::About;
 use crate::judge::updates::owned_pairs;
 use ex22_protocol::{KeyCall, KeyState, Replica, Response, Script, Step, steps::*};
 use judge::replicas::Replicas;
 use judge::replicas::traffic::{REPLICAS, some};
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, with_suffix};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink, with_suffix};
 use proptest::prelude::*;
 use runner::schedule::Schedule;
 use std::collections::BTreeMap;
@@ -25,11 +26,6 @@ fn writes(replicas: Range<Replica>) -> impl Strategy<Value = Step> {
 /// Generates writes, merges and delayed merges among these `replicas`.
 fn histories(replicas: Range<Replica>) -> impl Strategy<Value = Vec<Step>> {
     some(KEYS.among(replicas.clone(), writes(replicas)))
-}
-
-/// Returns the steps that read the keys of each replica.
-fn read_all_replicas() -> Vec<Step> {
-    REPLICAS.map(keys).collect()
 }
 
 /// R11: a node knows itself from the start, and holds the latest value of each key that it set.
@@ -82,10 +78,27 @@ fn check_versions(case: &Case<'_, Script>) -> Result<(), Violation> {
 
 /// R12: `merge` adopts the whole state of unknown nodes and of higher versions, and nothing else.
 pub fn merge_adopts_states_with_higher_versions(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.cases(112).forall(
-        with_suffix(histories(REPLICAS), &read_all_replicas()),
-        matches_reference,
-    )
+    let mut reads: Vec<Step> = REPLICAS.map(keys).collect();
+    reads.extend([set(0, 0, 0), own_keys(0)]);
+
+    property
+        .cases(112)
+        .forall(with_suffix(histories(REPLICAS), &reads), matches_reference)
+        .and_then(|| property.every(shrink::never([large_state_is_truncated()]), matches_reference))
+}
+
+/// Returns a script that merges a node with many keys, and then a state with many nodes.
+fn large_state_is_truncated() -> Vec<Step> {
+    let many_nodes = (0..PAST_A_BATCH).map(|number| KeyState {
+        id: format!("m{number}"),
+        version: 1,
+        keys: owned_pairs(&[("a", "1")]),
+    });
+
+    let mut script: Vec<Step> = (0..=u8::MAX).map(|key| set(0, key, 0)).collect();
+    script.extend([merge(1, 0), keys(1)]);
+    script.extend([merge_nodes(2, many_nodes.collect()), other_nodes(2)]);
+    script
 }
 
 /// Returns the step in which c0 merges a state of n1 with this version and these keys.
@@ -111,7 +124,10 @@ pub fn only_a_higher_version_replaces_all_keys(property: &mut PropertyRunner<Scr
         merge_n1(6, &[]),
         other_nodes(0),
     ];
-    property.every([states_are_merged_key_by_key], matches_reference)
+    let node_without_keys_is_skipped = vec![merge_n1(0, &[]), other_nodes(0)];
+
+    let scripts = [states_are_merged_key_by_key, node_without_keys_is_skipped];
+    property.every(scripts, matches_reference)
 }
 
 /// R12: writes and merges that overlap lose no key, on the node or on those that merge it.

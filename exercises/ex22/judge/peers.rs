@@ -13,7 +13,7 @@ const FALSE_ALARM_PROBABILITY: f64 = 1e-12;
 
 /// R5: `select_peers` returns `fanout` distinct other `Alive` members, or all if there are fewer.
 pub fn select_peers_returns_other_alive_members(property: &mut PropertyRunner<Script>) -> Verdict {
-    let step = prop_oneof![2 => updates_without_ties().prop_map(receive), 3 => Just(peers())];
+    let step = prop_oneof![2 => updates_without_ties().prop_map(receive), 3 => Just(peers()), 1 => (0..6_u16).prop_map(set_fanout)];
     let scripts = (0..6_u16, any::<bool>(), vec(step, 1..10)).prop_map(|(fanout, is_announced, steps)| {
         let mut script = vec![node(Mode::PushPull, fanout)];
         if is_announced {
@@ -23,15 +23,7 @@ pub fn select_peers_returns_other_alive_members(property: &mut PropertyRunner<Sc
         script
     });
 
-    let mut changed_fanout_is_ignored = vec![receive(mixed_members(120))];
-    for fanout in [3, 1, 0, 17, 256] {
-        changed_fanout_is_ignored.extend([set_fanout(fanout), peers()]);
-    }
-
-    property
-        .cases(64)
-        .forall(scripts, check_peers)
-        .and_then(|| property.every([changed_fanout_is_ignored], check_peers))
+    property.cases(64).forall(scripts, check_peers)
 }
 
 /// Checks that each selection has the right number of distinct `Alive` members.

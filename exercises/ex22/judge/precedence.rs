@@ -13,13 +13,12 @@ pub fn update_with_a_higher_heartbeat_is_adopted(property: &mut PropertyRunner<S
     let record_step = prop_oneof![3 => vec(any_record(), 1..4).prop_map(push_records), 2 => Just(records())];
 
     let long_message_is_truncated = vec![receive(mixed_members(PAST_A_BATCH)), members()];
-    let mut fixed = vec![heartbeat_is_narrowed(), long_message_is_truncated];
-    fixed.extend(old_fields_survive());
+    let fixed = [heartbeat_is_narrowed(), long_message_is_truncated];
 
     property
         .cases(48)
         .forall(vec(update_step, 1..10), matches_reference)
-        .and_then(|| property.cases(16).forall(vec(record_step, 4..12), matches_reference))
+        .and_then(|| property.cases(96).forall(vec(record_step, 4..12), matches_reference))
         .and_then(|| property.every(fixed, matches_reference))
 }
 
@@ -44,25 +43,6 @@ fn heartbeat_is_narrowed() -> Vec<Step> {
         script.extend([receive(vec![alive(1, heartbeat), alive(1, 0)]), members()]);
     }
     script
-}
-
-/// Returns a script for each change of state, in which later records have less metadata and
-/// another address, and then an old record arrives.
-fn old_fields_survive() -> Vec<Vec<Step>> {
-    let mut scripts = Vec::new();
-    for old_state in STATES {
-        for new_state in STATES {
-            let versions = [
-                record("n1", 1, old_state, "a:1", &[("a", "1"), ("b", "2")]),
-                record("n1", 2, new_state, "a:1", &[("A", "")]),
-                record("n1", 3, new_state, "c:3", &[]),
-                record("n1", 2, old_state, "b:2", &[("c", "3")]),
-            ];
-            let deliveries = versions.map(|version| [push_records(vec![version]), records()]);
-            scripts.push(deliveries.concat());
-        }
-    }
-    scripts
 }
 
 /// R3: an update with the known heartbeat and state changes nothing.

@@ -10,7 +10,7 @@ use crate::judge::PORT;
 pub enum About {
     /// The node itself, once it is announced.
     Oneself,
-    /// The version of a node that has written.
+    /// The version of a new node.
     Versions,
     /// The keys of any node.
     Keys,
@@ -31,7 +31,7 @@ impl About {
                 vec![announce(PORT), own()],
                 "the announced node is not among its own members",
             ),
-            Self::Versions => (vec![set(0, 1, 1), versions(0)], "the node has no version"),
+            Self::Versions => (vec![versions(0)], "the node has no version"),
             Self::Keys => (
                 vec![set(0, 1, 1), merge(1, 0), keys(0), keys(1)],
                 "no node has any state",

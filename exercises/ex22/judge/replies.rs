@@ -1,6 +1,6 @@
 //! The replies of `handle_data` (R4).
 
-use crate::judge::updates::{mixed_members, updates_without_ties};
+use crate::judge::updates::{mixed_members, updates_without_conflicts};
 use crate::judge::{MODES, PAST_A_BATCH, PAST_U8, PORT};
 use ex22_protocol::{Mode, Script, Step, steps::*};
 use judge::{PropertyRunner, Verdict, matches_reference};
@@ -8,7 +8,7 @@ use proptest::{collection::vec, prelude::*};
 
 /// R4: a `Push` is merged and answered with `Ack`, and a `Pull` is answered with all members.
 pub fn push_is_acknowledged_and_pull_returns_all_members(property: &mut PropertyRunner<Script>) -> Verdict {
-    let step = prop_oneof![updates_without_ties().prop_map(push), Just(pull())];
+    let step = prop_oneof![updates_without_conflicts().prop_map(push), Just(pull())];
 
     let long_reply_is_truncated = vec![receive(mixed_members(PAST_A_BATCH)), pull()];
     let mut fixed = MODES.map(reply_omits_the_node_itself).to_vec();
@@ -33,11 +33,11 @@ fn reply_omits_the_node_itself(mode: Mode) -> Vec<Step> {
     ]
 }
 
-/// R4: a `PushPull` is merged, then answered with all members.
+/// R4: a `PushPull` is merged, then answered with all members that its sender lacks.
 pub fn push_pull_is_merged_and_returns_all_members(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![
-        2 => updates_without_ties().prop_map(receive),
-        3 => updates_without_ties().prop_map(push_pull),
+        2 => updates_without_conflicts().prop_map(receive),
+        3 => updates_without_conflicts().prop_map(push_pull),
         1 => Just(members()),
     ];
 

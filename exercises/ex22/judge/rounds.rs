@@ -1,6 +1,6 @@
 //! The messages and the heartbeat of a round (R6).
 
-use crate::judge::updates::{alive, mixed_members, updates_without_ties};
+use crate::judge::updates::{alive, mixed_members, updates_without_conflicts};
 use crate::judge::{MODES, PAST_U8, PORT};
 use ex22_protocol::{DEFAULT_FANOUT, Mode, Response, Script, Step, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
@@ -8,7 +8,8 @@ use proptest::{collection::vec, prelude::*, sample::select};
 
 /// Generates an announced node, and then updates mixed with rounds.
 fn rounds() -> impl Strategy<Value = Vec<Step>> {
-    let step = prop_oneof![2 => updates_without_ties().prop_map(receive), 3 => Just(round())];
+    let step =
+        prop_oneof![2 => updates_without_conflicts().prop_map(receive), 3 => Just(round()), 1 => Just(set_fanout(1))];
     (select(&MODES), 0..6_u16, vec(step, 1..7))
         .prop_map(|(mode, fanout, steps)| [vec![node(mode, fanout), announce(PORT)], steps].concat())
 }
@@ -16,26 +17,13 @@ fn rounds() -> impl Strategy<Value = Vec<Step>> {
 /// R6: a round increases the heartbeat and makes one message of the node's mode for each peer;
 /// `Push` and `PushPull` carry all members.
 pub fn round_sends_one_message_per_selected_peer(property: &mut PropertyRunner<Script>) -> Verdict {
-    let round_keeps_the_fanout = MODES.map(|mode| {
-        vec![
-            node(mode, DEFAULT_FANOUT),
-            announce(PORT),
-            receive(mixed_members(6)),
-            round(),
-            set_fanout(1),
-            round(),
-        ]
-    });
     let long_message_is_truncated = [Mode::Push, Mode::PushPull]
         .map(|mode| vec![node(mode, 1), announce(PORT), receive(mixed_members(PAST_U8)), round()]);
-
-    let mut fixed = round_keeps_the_fanout.to_vec();
-    fixed.extend(long_message_is_truncated);
 
     property
         .cases(64)
         .forall(rounds(), matches_reference)
-        .and_then(|| property.every(fixed, matches_reference))
+        .and_then(|| property.every(long_message_is_truncated, matches_reference))
         .and_then(|| property.every(round_keeps_the_heartbeat(), check_rounds_increase_the_heartbeat))
 }
 

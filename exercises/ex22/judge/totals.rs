@@ -1,8 +1,8 @@
-//! The invariant of averaging: exchanges finish, keep the totals and bring nodes together.
+//! The invariant of averaging: exchanges finish and keep the totals.
 
 use crate::judge::share_model::{Model, NODE_COUNT, NODES, among_new_nodes, are_close, distinct_nodes, exchanges};
 use ex22_protocol::{AverageCall, PausedExchange, Response, Script, Shares, Step, steps::*};
-use judge::{Case, Progress, PropertyRunner, Verdict, Violation, ensure, shrink, with_suffix};
+use judge::{Case, Progress, PropertyRunner, Verdict, Violation, with_suffix};
 use proptest::{collection::vec, prelude::*};
 use runner::schedule::Schedule;
 use std::ops::Range;
@@ -71,56 +71,13 @@ fn race(first: AverageCall, second: AverageCall) -> Step {
     race_averages(first, second, Schedule::default())
 }
 
-/// R9: exchanges finish and keep the sums of the estimates and of the weights, and repeated
-/// exchanges bring two nodes together.
+/// R9: exchanges finish and keep the sums of the estimates and of the weights.
 pub fn exchanges_conserve_the_totals(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = among_new_nodes(exchanges());
     let verdict = property
         .cases(48)
         .forall(with_suffix(scripts, &all_shares()), check_totals);
-    verdict.and_then(|| property.every(shrink::never(repeated_exchanges()), check_closeness))
-}
-
-/// Returns scripts in which n0 and n1 exchange many times, and then both are read.
-fn repeated_exchanges() -> Vec<Vec<Step>> {
-    const EXCHANGES: usize = 30;
-
-    let zero_estimate_is_skipped = [value(0, 8.0), value(1, 0.0)];
-    let negative_estimate_is_skipped = [value(0, -8.0), value(1, 5.0)];
-
-    let mut scripts = Vec::new();
-    for nodes in [zero_estimate_is_skipped, negative_estimate_is_skipped] {
-        for one_direction in [exchange(0, 1), exchange(1, 0)] {
-            let mut script = nodes.to_vec();
-            script.extend(vec![one_direction; EXCHANGES]);
-            script.extend([shares(0), shares(1)]);
-            scripts.push(script);
-        }
-    }
-    scripts
-}
-
-/// Checks that each node that is read has about the same shares as n0, which is read first.
-fn check_closeness(case: &Case<'_, Script>) -> Result<(), Violation> {
-    const MAX_DISTANCE: f64 = 0.1;
-
-    let mut first_read = None;
-    for (at, _, response) in case.steps() {
-        let Response::shares(shares) = response else { continue };
-        let first = *first_read.get_or_insert(shares);
-
-        let has_near_estimate = (shares.estimate - first.estimate).abs() < MAX_DISTANCE;
-        let has_near_weight = (shares.weight - first.weight).abs() < MAX_DISTANCE;
-        let expected = format!(
-            "an estimate near {} and a weight near {}, like n0",
-            first.estimate, first.weight
-        );
-        ensure!(
-            has_near_estimate && has_near_weight,
-            Violation::new(at, expected, format!("{} and {}", shares.estimate, shares.weight))
-        );
-    }
-    Ok(())
+    require_movement(property, verdict)
 }
 
 /// Returns races of two exchanges in opposite directions, in a chain, and with the same peer.

@@ -65,3 +65,9 @@ pub fn updates_without_ties() -> impl Strategy<Value = Vec<Update>> {
         (OTHER_NODES, 0..12_u64).prop_map(|(node, heartbeat)| update(node, heartbeat, state_at(heartbeat)));
     vec(one_update, 0..6)
 }
+
+/// Generates up to five updates. All updates about a member are equal, so that a mistake in
+/// precedence does not also fail the checks of messages.
+pub fn updates_without_conflicts() -> impl Strategy<Value = Vec<Update>> {
+    vec(select(mixed_members(8)), 0..6)
+}
