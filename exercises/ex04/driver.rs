@@ -12,8 +12,8 @@ use cluster::Cluster;
 use convert::{id, known_peers, member_as_update, sorted_metadata, to_member, to_message, to_record, to_update};
 use ex04::{GossipMessage, Member, MemberUpdate};
 use ex04_protocol::{
-    Action, AliveMembers, Answers, Config, LONGEST_WAIT, Mesh, Metadata, Outdated, Peer, PingReq, Record, Request,
-    SELF, State, Update, Wait, address, peer_named,
+    Action, Answers, Config, LONGEST_WAIT, Mesh, Metadata, Outdated, Peer, PingReq, Record, Request, SELF, State,
+    Update, Wait, address, peer_named,
 };
 use runner::sorting::sort;
 use single::Single;
@@ -146,16 +146,17 @@ impl Mesh for Driver {
         self.single.node.is_alive(&id(peer))
     }
 
-    fn alive_members(&mut self) -> AliveMembers {
+    fn alive_members(&mut self) -> Vec<Peer> {
         let members = self.single.node.alive_members();
 
         let mut peers: Vec<Peer> = members.iter().map(|member| peer_named(&member.id.0)).collect();
         peers.retain(|peer| *peer != SELF);
         sort(&mut peers);
+        peers
+    }
 
-        let size = self.single.node.cluster_size();
-        let size_agrees = size == peers.len() || size == peers.len() + 1;
-        AliveMembers { peers, size_agrees }
+    fn cluster_size(&mut self) -> usize {
+        self.single.node.cluster_size()
     }
 
     fn cluster(&mut self, members: u16, config: Config) {

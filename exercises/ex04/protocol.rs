@@ -192,15 +192,6 @@ pub enum Request {
     PingReq(PingReq),
 }
 
-/// The results of `alive_members` and `cluster_size`.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct AliveMembers {
-    /// The live members other than the local one, sorted.
-    pub peers: Vec<Peer>,
-    /// Whether `cluster_size` is their number, with or without the local member.
-    pub size_agrees: bool,
-}
-
 /// The result of waiting until the members of a cluster know something.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Wait {
@@ -271,15 +262,6 @@ pub fn sender(members: &[Update]) -> Peer {
     first_other.map_or(1, |member| member.peer)
 }
 
-/// Returns the configuration of a cluster in which a `Gossip` has room for an update about each
-/// member.
-pub fn roomy_config(members: u16) -> Config {
-    Config {
-        piggyback: members,
-        ..Config::default()
-    }
-}
-
 /// Declares the single member if a script relies on the default one.
 fn implicit_setup(script: &[Step]) -> Vec<String> {
     runner::default_setup(script, &[&steps::configure(Config::default()).to_string()])
@@ -326,8 +308,10 @@ runner::protocol! {
         fn members() -> Vec<Update> => "node.all_members()";
         /// Whether a member is alive.
         fn is_alive(peer: Peer) -> bool => "node.is_alive(p{peer})";
-        /// Calls `alive_members` and `cluster_size`.
-        fn alive_members() -> AliveMembers => "(node.alive_members(), node.cluster_size())";
+        /// Returns the live members other than the local member, sorted.
+        fn alive_members() -> Vec<Peer> => "node.alive_members()";
+        /// Calls `cluster_size`.
+        fn cluster_size() -> usize => "node.cluster_size()";
 
         /// A new cluster whose members know each other.
         fn cluster(members: u16, config: Config) => "/* {members} members that know each other, {config:?} */";

@@ -1,7 +1,7 @@
 //! A simulated cluster: messages arrive at once and in order, timers run on virtual time.
 
 use super::clock::Clock;
-use super::convert::{id, to_config, to_member, to_update};
+use super::convert::{id, sync_of_alive, to_config, to_update};
 use super::describe::{describe_view, label};
 use super::single::choose_clock;
 use super::timers::{Expired, Timers};
@@ -55,17 +55,9 @@ impl Cluster {
         }
 
         for receiver in 0..size {
-            let mut members = Vec::new();
-            for peer in (0..size).filter(|peer| *peer != receiver) {
-                members.push(to_member(Update {
-                    peer,
-                    state: State::Alive,
-                    incarnation: 0,
-                }));
-            }
-
+            let others = (0..size).filter(|peer| *peer != receiver);
             let sender = if receiver == 0 { 1 } else { 0 };
-            cluster.network.send(sender, receiver, GossipMessage::Sync { members });
+            cluster.network.send(sender, receiver, sync_of_alive(others));
             cluster.deliver_all();
         }
         cluster

@@ -56,6 +56,17 @@ pub(super) fn to_member(update: Update) -> Member {
     }
 }
 
+/// Builds a `Sync` in which `peers` are `Alive`, at incarnation 0.
+pub(super) fn sync_of_alive(peers: impl IntoIterator<Item = Peer>) -> GossipMessage {
+    let updates = peers.into_iter().map(|peer| Update {
+        peer,
+        state: State::Alive,
+        incarnation: 0,
+    });
+    let members = updates.map(to_member).collect();
+    GossipMessage::Sync { members }
+}
+
 /// Builds an update with the peer's usual address, which omits the metadata.
 pub(super) fn to_update(update: Update) -> MemberUpdate {
     MemberUpdate {

@@ -2,7 +2,7 @@
 
 use super::clock::Clock;
 use super::convert::{
-    from_state, id, known_peers, member_as_update, summarize, to_config, to_member, to_message, to_update,
+    from_state, id, known_peers, member_as_update, summarize, sync_of_alive, to_config, to_message, to_update,
 };
 use super::describe::label;
 use super::timers::Timers;
@@ -36,13 +36,41 @@ struct Probe {
     target: Peer,
 }
 
-/// An `Ack` that a peer sends to the member.
-struct Ack {
-    /// The peer from whose address the `Ack` comes.
-    source: Peer,
-    seq: u64,
-    /// The peer that the `Ack` names.
-    from: Peer,
+impl Probe {
+    /// Returns the `Ack` that the receiver sends if the target answers. The text does not fix the
+    /// fields of a relayed `Ack`, so the submission plays the relay.
+    fn ack(&self) -> Option<GossipMessage> {
+        let target_ack = |seq| GossipMessage::Ack {
+            seq,
+            from: id(self.target),
+        };
+        if self.to == self.target {
+            return Some(target_ack(self.seq));
+        }
+
+        let mut relay = GossipProtocol::new(id(self.to), address(self.to), to_config(Config::default()));
+        relay.handle_message(address(SELF), sync_of_alive([SELF, self.target]));
+
+        let request = GossipMessage::PingReq {
+            seq: self.seq,
+            from: id(SELF),
+            target: id(self.target),
+        };
+        let mut actions = relay.handle_message(address(SELF), request);
+        while let Some(action) = actions.pop() {
+            let GossipAction::Send { to, message } = action else {
+                continue;
+            };
+            match message {
+                GossipMessage::Ping { seq, .. } if to == address(self.target) => {
+                    actions.extend(relay.handle_message(to, target_ack(seq)));
+                }
+                GossipMessage::Ack { .. } if to == address(SELF) => return Some(message),
+                _ => {}
+            }
+        }
+        None
+    }
 }
 
 fn trace_message(from: Peer, to: Peer, message: &GossipMessage) {
@@ -141,14 +169,6 @@ impl Single {
         self.perform_all(actions)
     }
 
-    fn deliver_ack(&mut self, ack: Ack) -> Vec<Action> {
-        let message = GossipMessage::Ack {
-            seq: ack.seq,
-            from: id(ack.from),
-        };
-        self.deliver(ack.source, message)
-    }
-
     pub(super) fn behave(&mut self, peer: Peer, answers: Answers) {
         self.answers.insert(peer, answers);
     }
@@ -164,12 +184,12 @@ impl Single {
         let mut other_probes = VecDeque::new();
         while let Some(probe) = self.probes_in_flight.pop_back() {
             let is_to_a_target = requests.iter().any(|request| request.target == probe.to);
-            if is_to_a_target {
-                actions.extend(self.deliver_ack(Ack {
-                    source: probe.to,
-                    seq: probe.seq,
-                    from: probe.to,
-                }));
+            let is_ping = probe.to == probe.target;
+            if is_ping
+                && is_to_a_target
+                && let Some(ack) = probe.ack()
+            {
+                actions.extend(self.deliver(probe.to, ack));
             } else {
                 other_probes.push_front(probe);
             }
@@ -217,24 +237,16 @@ impl Single {
     fn answer_probes(&mut self) -> Vec<Action> {
         let mut actions = Vec::new();
         while let Some(probe) = self.probes_in_flight.pop_front() {
-            if let Some(ack) = self.response_to(probe) {
-                actions.extend(self.deliver_ack(ack));
+            let is_receiver_reachable = self.behaviour_of(probe.to) == Answers::Always;
+            let is_target_running = self.behaviour_of(probe.target) != Answers::Never;
+            if is_receiver_reachable
+                && is_target_running
+                && let Some(ack) = probe.ack()
+            {
+                actions.extend(self.deliver(probe.to, ack));
             }
         }
         actions
-    }
-
-    /// Returns the `Ack` that `probe` gets, given how its receiver and its target behave.
-    fn response_to(&self, probe: Probe) -> Option<Ack> {
-        let Probe { to, seq, target } = probe;
-        let ack = Ack {
-            source: to,
-            seq,
-            from: target,
-        };
-        let is_receiver_reachable = self.behaviour_of(to) == Answers::Always;
-        let is_target_running = self.behaviour_of(target) != Answers::Never;
-        (is_receiver_reachable && is_target_running).then_some(ack)
     }
 
     fn behaviour_of(&self, peer: Peer) -> Answers {
@@ -253,11 +265,6 @@ pub(super) fn choose_clock(config: Config) -> Clock {
 /// Returns whether ticks and timers alone fail to make a member forget two silent peers, of which
 /// one is reported as a suspect.
 fn needs_real_time() -> bool {
-    let update = |peer, state| Update {
-        peer,
-        state,
-        incarnation: 0,
-    };
     let mut single = Single::new(Config {
         retention: 3,
         ..Config::default()
@@ -265,9 +272,12 @@ fn needs_real_time() -> bool {
     single.behave(2, Answers::Never);
     single.behave(3, Answers::Never);
 
-    let members = (1..=3).map(|peer| to_member(update(peer, State::Alive))).collect();
-    single.deliver(1, GossipMessage::Sync { members });
-    let updates = vec![to_update(update(3, State::Suspect))];
+    single.deliver(1, sync_of_alive(1..=3));
+    let updates = vec![to_update(Update {
+        peer: 3,
+        state: State::Suspect,
+        incarnation: 0,
+    })];
     single.deliver(1, GossipMessage::Gossip { updates });
 
     for _ in 0..LONGEST_WAIT {

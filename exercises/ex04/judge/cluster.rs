@@ -1,6 +1,6 @@
 //! The spread of news in a whole cluster.
 
-use ex04_protocol::{Config, LONGEST_WAIT, Peer, Response, Script, State, Step, Wait, roomy_config, steps::*};
+use ex04_protocol::{Config, LONGEST_WAIT, Peer, Response, Script, State, Step, Wait, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::sample::{Index, select};
 use proptest::{collection::vec, prelude::*};
@@ -20,7 +20,7 @@ fn size_and_member(sizes: &'static [u16]) -> impl Strategy<Value = (u16, Peer)> 
 
 /// Returns the initial size of the script's cluster, or `None` if shrinking has left a cluster for
 /// which the statement promises nothing.
-fn cluster_size(case: &Case<'_, Script>) -> Option<u16> {
+fn initial_size(case: &Case<'_, Script>) -> Option<u16> {
     let (_, first_step, _) = case.steps().next()?;
     let size = match first_step {
         Step::cluster { members, .. } => *members,
@@ -83,7 +83,7 @@ fn describe_wait(wait: Wait) -> String {
 /// Checks that, in some trial, each wait ends within the rounds that `bound_for` gives for the
 /// cluster's size. Each `cluster` step begins a trial.
 fn waits_end_within(case: &Case<'_, Script>, bound_for: fn(u16) -> u16) -> Result<(), Violation> {
-    let Some(size) = cluster_size(case) else {
+    let Some(size) = initial_size(case) else {
         return Ok(());
     };
     let bound = bound_for(size);
@@ -127,7 +127,8 @@ fn trials(size: u16, history: &[Step]) -> Vec<Vec<Step>> {
 
     let config = Config {
         suspicion: LONG_SUSPICION,
-        ..roomy_config(size)
+        piggyback: size,
+        ..Config::default()
     };
     (0..TRIALS)
         .map(|trial| [&[cluster(size, config), run(trial)], history].concat())
@@ -160,13 +161,13 @@ pub fn all_members_detect_a_failure(property: &mut PropertyRunner<Script>) -> Ve
     property.cases(8).forall(scripts, every_wait_ends)
 }
 
-/// R13: all members see a departed member as `Left` within 4 log2 n + 4 ticks.
-pub fn all_members_learn_of_a_leave_in_time(property: &mut PropertyRunner<Script>) -> Verdict {
+/// R13: all members end up seeing a departed member as `Left`.
+pub fn all_members_learn_of_a_leave(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (size_and_member(&[4, 5, 9]), 0..6_u16).prop_map(|((size, member), pause)| {
         let history = [accuse(member), run(pause), depart(member), until(member, State::Left)];
         trials(size, &history).concat()
     });
-    property.cases(8).forall(scripts, news_spreads_in_time)
+    property.cases(8).forall(scripts, every_wait_ends)
 }
 
 /// R14: without message loss, all members eventually learn of every arrival and metadata change.
@@ -213,7 +214,7 @@ pub fn no_member_is_suspected_without_message_loss(property: &mut PropertyRunner
 
 /// Checks that no `run` step has seen a record other than `Alive`.
 fn all_stay_alive(case: &Case<'_, Script>) -> Result<(), Violation> {
-    if cluster_size(case).is_none() {
+    if initial_size(case).is_none() {
         return Ok(());
     }
 

@@ -135,7 +135,8 @@ pub fn own_decisions_are_gossiped(property: &mut PropertyRunner<Script>) -> Verd
         .and_then(|| check_is_gossiped(property, declares_dead, update(P2, Dead, 0)))
 }
 
-/// R11: an update is not retransmitted for ever, even if duplicates keep arriving.
+/// R11: an update is not retransmitted for ever, even if duplicates keep arriving, and a
+/// member does not refute its own refutation.
 pub fn retransmissions_of_an_update_are_bounded(property: &mut PropertyRunner<Script>) -> Verdict {
     const ROUNDS: u16 = 100;
 
@@ -148,6 +149,13 @@ pub fn retransmissions_of_an_update_are_bounded(property: &mut PropertyRunner<Sc
     let repeats_the_news =
         move |action: &Action| matches!(action, Action::Gossip { updates, .. } if updates.contains(&news));
     let expected = format!("{news:?} is no longer gossiped after {ROUNDS} ticks");
-    let verdict = play(property, vec![scenario.never(pass(2), &expected, repeats_the_news)]);
+    let duplicates_are_news = scenario.never(pass(2), &expected, repeats_the_news);
+
+    let keeps_incarnation = |response: &Response| !gossiped(response).contains(&update(SELF, Alive, 7));
+    let echo_is_refuted = Scenario::with_peers(4)
+        .then([report(SELF, Suspect, 5), sync(vec![update(SELF, Alive, 6)])])
+        .expect(pass(2), "no second refutation", keeps_incarnation);
+
+    let verdict = play(property, vec![duplicates_are_news, echo_is_refuted]);
     property.require_progress(verdict, some_gossip())
 }

@@ -131,11 +131,3 @@ pub fn announced_incarnation(response: &Response) -> Option<u64> {
     }
     highest
 }
-
-/// Returns the members of the first `Sync` that a response sends to `receiver`.
-pub fn sync_to(response: &Response, receiver: Peer) -> Option<&[Update]> {
-    actions(response).iter().find_map(|action| match action {
-        Action::Sync { to, members } if *to == receiver => Some(members.as_slice()),
-        _ => None,
-    })
-}

@@ -30,6 +30,13 @@ pub fn holds_only_safe_records(case: &Case<'_, Script>) -> Result<(), Violation>
     Ok(())
 }
 
+/// The kind of message that carries an update.
+#[derive(Clone, Copy, PartialEq)]
+enum Message {
+    Gossip,
+    Sync,
+}
+
 #[derive(Default)]
 struct Model {
     config: Config,
@@ -68,9 +75,10 @@ impl Model {
             }
             Step::behave { peer, answers } => self.peer(*peer).answers = *answers,
 
-            Step::sync { updates } => self.receive_updates(updates, Some(Metadata::new())),
-            Step::gossip { updates, .. } => self.receive_updates(updates, None),
-            Step::gossip_record { record } | Step::sync_record { record } => self.receive_record(record),
+            Step::sync { updates } => self.receive_updates(updates, Message::Sync),
+            Step::gossip { updates, .. } => self.receive_updates(updates, Message::Gossip),
+            Step::sync_record { record } => self.receive_record(record, Message::Sync),
+            Step::gossip_record { record } => self.receive_record(record, Message::Gossip),
 
             Step::sync_request { from } => self.peer(*from).advance(|old| old.after_sync_request(*from)),
             Step::receive {
@@ -94,26 +102,30 @@ impl Model {
         }
     }
 
-    /// Applies updates that each carry the peer's usual address and `metadata`.
-    fn receive_updates(&mut self, updates: &[Update], metadata: Option<Metadata>) {
+    /// Applies updates that each carry the peer's usual address, and in a `Sync` empty metadata.
+    fn receive_updates(&mut self, updates: &[Update], message: Message) {
         for &update in updates {
-            self.receive_record(&Record {
+            let record = Record {
                 update,
                 address: Some(update.peer),
-                metadata: metadata.clone(),
-            });
+                metadata: (message == Message::Sync).then(Metadata::new),
+            };
+            self.receive_record(&record, message);
         }
     }
 
     /// Applies one update, unless the update is about the local member.
-    fn receive_record(&mut self, record: &Record) {
+    fn receive_record(&mut self, record: &Record, message: Message) {
         let peer = record.update.peer;
         if peer == SELF {
             return;
         }
 
         let model = self.peer(peer);
-        model.advance(|old| old.after_update(record));
+        model.advance(|old| match message {
+            Message::Gossip => old.after_update(record),
+            Message::Sync => old.after_sync(record),
+        });
 
         // The driver's peers answer only at their usual address.
         let has_moved = record.address.is_some_and(|address| address != peer);

@@ -61,14 +61,14 @@ pub fn tick_probes_a_live_member(property: &mut PropertyRunner<Script>) -> Verdi
 }
 
 /// Returns a scenario in which `deaths` of `peers` peers die after `rounds_before` rounds. Each
-/// later tick must still probe a survivor.
+/// later tick must still probe a survivor, and not the local member, whose record has come back.
 fn tick_is_spent_on_a_dead_member(peers: Peer, deaths: Peer, rounds_before: u16) -> Scenario {
     let victims = P2..P2 + deaths;
     let survivors: Vec<Peer> = (1..=peers).filter(|peer| !victims.contains(peer)).collect();
     let news = gossip(P1, all_in(Dead, victims));
     let expected = format!("a Ping to one of the live peers {survivors:?}");
 
-    let mut scenario = Scenario::with_peers(peers).then([pass(rounds_before), news]);
+    let mut scenario = Scenario::with_peers(peers).then([report(SELF, Alive, 0), pass(rounds_before), news]);
     for _ in 0..peers {
         let survivors = survivors.clone();
         scenario = scenario.expect(pass(1), &expected, move |response| pings_any(response, &survivors));

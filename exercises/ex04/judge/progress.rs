@@ -16,8 +16,6 @@ pub fn some_effect(script: &[Step]) -> Progress<'static, Script> {
 fn shows_an_effect(response: &Response) -> bool {
     match response {
         Response::members(members) => !members.is_empty(),
-        Response::alive_members(alive) => !alive.peers.is_empty(),
-        Response::is_alive(is_alive) => *is_alive,
         _ => !actions(response).is_empty(),
     }
 }

@@ -1,7 +1,7 @@
 //! The time for which a member that is dead stays listed.
 
 use ex04_protocol::State::Dead;
-use ex04_protocol::{SHORT_INTERVAL, Script, steps::*};
+use ex04_protocol::{Response, SHORT_INTERVAL, Script, steps::*};
 use judge::{PropertyRunner, Verdict};
 
 use crate::judge::messages::{alive, report, silence};
@@ -20,7 +20,7 @@ pub fn dead_members_are_removed_after_dead_retention(property: &mut PropertyRunn
             scenarios.push(
                 start
                     .then([silence(P2), death, pass(2 * retention + 30)])
-                    .lists_exactly(alive([P1])),
+                    .returns(members(), Response::members(alive([P1]))),
             );
         }
     }

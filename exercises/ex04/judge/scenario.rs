@@ -111,11 +111,6 @@ impl Scenario {
         })
     }
 
-    /// Appends a read of `all_members`, which must have exactly the `expected` peers.
-    pub fn lists_exactly(self, expected: Vec<Update>) -> Self {
-        self.returns(members(), Response::members(expected))
-    }
-
     /// Appends a step that must return at least the `expected` actions.
     pub fn emits(self, step: Step, expected: impl IntoIterator<Item = Action>) -> Self {
         let expected = Vec::from_iter(expected);

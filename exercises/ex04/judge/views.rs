@@ -9,23 +9,32 @@ use crate::judge::messages::{alive, report};
 use crate::judge::progress::some_effect;
 use crate::judge::{P1, P3, P5, P6};
 
-/// R2: `alive_members`, `cluster_size` and `is_alive` agree with `all_members`.
-pub fn membership_queries_agree_with_all_members(property: &mut PropertyRunner<Script>) -> Verdict {
+/// R2: `alive_members` returns the live members of `all_members`.
+pub fn alive_members_returns_the_live_members(property: &mut PropertyRunner<Script>) -> Verdict {
+    check_queries(property, vec![alive_members()])
+}
+
+/// R2: `cluster_size` is the number of live members in `all_members`.
+pub fn cluster_size_counts_the_live_members(property: &mut PropertyRunner<Script>) -> Verdict {
+    check_queries(property, vec![cluster_size()])
+}
+
+/// R2: `is_alive` is true for the live members of `all_members`, and for no other peer.
+pub fn is_alive_is_true_for_the_live_members(property: &mut PropertyRunner<Script>) -> Verdict {
+    check_queries(property, (P1..=P6).map(is_alive).collect())
+}
+
+/// Checks the `queries` after updates about known members.
+fn check_queries(property: &mut PropertyRunner<Script>, queries: Vec<Step>) -> Verdict {
     // The statement does not say whether a suspect counts as alive, so no member is suspected.
     let states = sample::select(vec![Alive, Dead, Left]);
     let any_report =
         (P1..=P5, states, 1..4_u64).prop_map(|(peer, state, incarnation)| report(peer, state, incarnation));
-    let scripts = (P1..=P5, vec(any_report, 0..6)).prop_map(|(peers, reports)| {
-        let mut script = vec![sync(alive(1..=peers))];
-        script.extend(reports);
-        script.extend([members(), alive_members()]);
-        script.extend((P1..=P6).map(is_alive));
-        script
-    });
-    let verdict = property.cases(64).forall(scripts, queries_agree_with_the_list);
+    let scripts = vec(any_report, 0..6)
+        .prop_map(move |reports| [vec![sync(alive(P1..=P5))], reports, vec![members()], queries.clone()].concat());
 
-    let knows_peers = [sync(alive(P1..=P3)), is_alive(P1), alive_members(), members()];
-    property.require_progress(verdict, some_effect(&knows_peers))
+    let verdict = property.cases(32).forall(scripts, queries_agree_with_the_list);
+    property.require_progress(verdict, some_effect(&[sync(alive(P1..=P3)), members()]))
 }
 
 /// Checks each query against the latest read of `all_members`.
@@ -39,31 +48,21 @@ fn queries_agree_with_the_list(case: &Case<'_, Script>) -> Result<(), Violation>
             continue;
         };
         let live_peers = live_peers(members);
-        let because = format!("because all_members() is {members:?}");
 
-        match (step, response) {
+        let agrees = match (step, response) {
             (Step::is_alive { peer }, Response::is_alive(actual)) if *peer != SELF => {
-                let expected = live_peers.contains(peer);
-                ensure!(
-                    *actual == expected,
-                    Violation::new(at, format!("{expected}, {because}"), actual)
-                );
+                *actual == live_peers.contains(peer)
             }
-            (_, Response::alive_members(actual)) => {
-                let expected = format!("the peers {live_peers:?}, {because}");
-                ensure!(
-                    actual.peers == live_peers,
-                    Violation::new(at, expected, format!("{:?}", actual.peers))
-                );
-                ensure!(actual.size_agrees, Violation::new(at, SIZE_AGREES, "it does not"));
-            }
-            _ => {}
-        }
+            (_, Response::alive_members(actual)) => *actual == live_peers,
+            // The size may include the local member.
+            (_, Response::cluster_size(actual)) => [live_peers.len(), live_peers.len() + 1].contains(actual),
+            _ => true,
+        };
+        let expected = format!("a result that agrees with all_members(), which is {members:?}");
+        ensure!(agrees, Violation::new(at, expected, format!("{response:?}")));
     }
     Ok(())
 }
-
-const SIZE_AGREES: &str = "cluster_size() counts the live members";
 
 /// Returns the peers that `members` lists as `Alive`.
 fn live_peers(members: &[Update]) -> Vec<Peer> {

@@ -118,6 +118,18 @@ impl Candidate {
         Some(outcomes)
     }
 
+    /// Like [`Self::after_update`], for a record in a `Sync`. A death may count as a mere suspicion
+    /// there, as in HashiCorp's memberlist.
+    pub fn after_sync(self, record: &Record) -> Option<Vec<Self>> {
+        let mut outcomes = self.clone().after_update(record)?;
+        if record.update.state == Dead {
+            let mut suspicion = record.clone();
+            suspicion.update.state = Suspect;
+            outcomes.extend(self.after_update(&suspicion)?);
+        }
+        Some(outcomes)
+    }
+
     /// Returns the safe outcomes of a `SyncRequest` from `address`. The outcome is open for a dead
     /// member, which asks to join again.
     pub fn after_sync_request(self, address: Peer) -> Option<Vec<Self>> {
