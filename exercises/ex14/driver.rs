@@ -7,7 +7,7 @@ mod transport;
 
 use conversions::{contact, from_api, ids, member, sorted_ids, to_api};
 use ex14::{Dht, KBucket, KademliaNode, NodeId, RoutingTable};
-use ex14_protocol::{ErrorKind, Found, Id, K, Kademlia, Message, REQUESTER, Stored, node_id};
+use ex14_protocol::{ErrorKind, Found, Id, K, Kademlia, Message, Stored, node_id};
 use runner::aio::{Flavor, Runtime};
 use runner::trace;
 use std::sync::{Arc, Mutex};
@@ -134,12 +134,6 @@ impl Kademlia for Driver {
         reply.and_then(from_api)
     }
 
-    fn knows(&mut self, node: u16, other: u16) -> bool {
-        let id = node_id(other);
-        let reply = self.handle(node, node_id(REQUESTER), Message::FindNode(id));
-        matches!(reply, Some(Message::NodesFound(listed)) if listed.contains(&id))
-    }
-
     fn handle(&mut self, node: u16, from: Id, message: Message) -> Option<Message> {
         let reply = nodes::receive(self, node, contact(from), to_api(message));
         reply.and_then(from_api)
@@ -157,7 +151,7 @@ impl Kademlia for Driver {
         nodes::get(self, node, key)
     }
 
-    fn dht(&mut self, data: Vec<u8>) -> Stored {
+    fn dht(&mut self, data: Vec<u8>) -> Option<Stored> {
         dht::store_and_fetch(self, &data)
     }
 

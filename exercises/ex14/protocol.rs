@@ -176,8 +176,6 @@ runner::protocol! {
         fn revive(node: u16) => "// n{node} answers again";
         /// Makes a node die when it is next sent a `Store`.
         fn kill_at_store(node: u16) => "// n{node} will die just before it receives a Store";
-        /// Returns whether a node lists another node among its contacts.
-        fn knows(node: u16, other: u16) -> bool => "n{node}.handle_message(n200, FindNode(n{other})) /* whether it lists n{other} */";
         /// Passes a message to a node.
         fn handle(node: u16, from: Id, message: Message) -> Option<Message> => "n{node}.handle_message({from:?}, {message:?})";
         /// Calls `find_node`.
@@ -187,8 +185,8 @@ runner::protocol! {
         /// Gets a value.
         fn get(node: u16, key: Id) -> Result<Option<Vec<u8>>, ErrorKind> => "n{node}.get(&Key({key:?})).await";
 
-        /// Stores and fetches data with a `Dht`.
-        fn dht(data: Vec<u8>) -> Stored => "{{ let key = dht.store(&{data:?}).await?; (key, dht.fetch(&key).await) }}";
+        /// Stores and fetches data with a `Dht`. Returns `None` if `store` refuses.
+        fn dht(data: Vec<u8>) -> Option<Stored> => "{{ let key = dht.store(&{data:?}).await?; (key, dht.fetch(&key).await) }}";
         /// Fetches a key from the `Dht`.
         fn dht_fetch(key: Id) -> Result<Vec<u8>, ErrorKind> => "dht.fetch(&Key({key:?})).await";
         /// Calls `known_peers`.

@@ -117,13 +117,14 @@ impl Transport for TestTransport {
     }
 }
 
-/// Ten nodes that joined through the first one.
-async fn network() -> Nodes {
+/// Ten nodes of which the first knows all others, and the others know only the first.
+fn network() -> Nodes {
     let nodes = Nodes::default();
     for i in 1..=10 {
         let mut node = KademliaNode::with_transport(addr(i), Arc::new(TestTransport(Arc::clone(&nodes))));
-        if i > 1 {
-            node.bootstrap(addr(1)).await.expect("the call should succeed");
+        let contacts = if i == 1 { 2..=10 } else { 1..=1 };
+        for contact in contacts {
+            node.handle_message(addr(contact), KademliaMessage::Ping);
         }
         nodes.lock().expect("a node panicked").insert(addr(i).id, node);
     }
@@ -138,10 +139,10 @@ fn take(nodes: &Nodes, i: u8) -> KademliaNode {
         .expect("the node should exist")
 }
 
-/// R7, R10: after joining, a node finds all others.
+/// R7: a node finds all others through its only contact.
 #[tokio::test(start_paused = true)]
 async fn test_find_node_over_network() {
-    let nodes = network().await;
+    let nodes = network();
     let node = take(&nodes, 7);
     let found = node.find_node(addr(4).id).await;
     for other in [1, 2, 3, 4, 5, 6, 8, 9, 10] {
@@ -155,7 +156,7 @@ async fn test_find_node_over_network() {
 /// R11, R9: a value is found from another node, also when others are gone.
 #[tokio::test(start_paused = true)]
 async fn test_put_get_over_network() {
-    let nodes = network().await;
+    let nodes = network();
     let key = Key::from_bytes(b"name");
     let mut writer = take(&nodes, 3);
     writer.put(key, vec![42]).await.expect("the call should succeed");

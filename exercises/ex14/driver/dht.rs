@@ -23,17 +23,16 @@ fn get_or_create(driver: &mut Driver) -> (&Runtime, &mut Dht) {
     (runtime, dht)
 }
 
-/// Stores `data`, and fetches the returned key. Panics if `store` refuses.
-pub(super) fn store_and_fetch(driver: &mut Driver, data: &[u8]) -> Stored {
+/// Stores `data`, and fetches the returned key. Returns `None` if `store` refuses.
+pub(super) fn store_and_fetch(driver: &mut Driver, data: &[u8]) -> Option<Stored> {
     let (runtime, dht) = get_or_create(driver);
-    let stored = runtime.block_on(dht.store(data));
-    let key = stored.unwrap_or_else(|error| panic!("store: {error}"));
+    let key = runtime.block_on(dht.store(data)).ok()?;
 
     let fetched = runtime.block_on(dht.fetch(&key)).map_err(error_kind);
-    Stored {
+    Some(Stored {
         key: Id(key.0),
         fetched,
-    }
+    })
 }
 
 pub(super) fn fetch(driver: &mut Driver, key: Id) -> Result<Vec<u8>, ErrorKind> {

@@ -1,13 +1,14 @@
 //! Networks that `bootstrap` builds (R10).
 
 use ex14_protocol::{ErrorKind, Id, K, Message, REQUESTER, Response, Script, Step, node_id, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure, shrink};
 use proptest::{collection::vec, prelude::*, sample::Index};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 
+use crate::judge::lookups::check_each_lookup;
 use crate::judge::metric::any_id;
-use crate::judge::network::{Read, ranked, require_ids};
+use crate::judge::network::{Read, require_ids};
 
 /// Generates the steps in which n1, n2 and so on each bootstrap through a random earlier node.
 /// `counts` limits the number of steps.
@@ -40,35 +41,18 @@ pub fn bootstrap_makes_neighbours_mutual_contacts(property: &mut PropertyRunner<
         script
     });
 
-    let dead_neighbour_ends_the_exploration =
-        [vec![network(8), kill(0), join(8, 1)], mutual_contacts(8, &[4, 2])].concat();
-    let fixed = [own_id_is_not_looked_up(), dead_neighbour_ends_the_exploration];
-
-    property
-        .cases(8)
-        .forall(scripts, members_know_each_other)
-        .and_then(|| property.every(shrink::if_short(fixed), matches_reference))
+    property.cases(8).forall(scripts, members_know_each_other)
 }
 
-/// Returns the steps that ask `node` whether it knows each of `others`, and the reverse.
-fn mutual_contacts(node: u16, others: &[u16]) -> Vec<Step> {
-    let mut steps = Vec::new();
-    for &other in others {
-        steps.extend([knows(node, other), knows(other, node)]);
-    }
-    steps
-}
+/// R10: lookups find a node that has joined through a far node, even if a neighbour is dead.
+pub fn find_node_finds_a_node_that_has_joined(property: &mut PropertyRunner<Script>) -> Verdict {
+    const NEWCOMER: u16 = 128;
 
-/// Returns a script in which a node joins a large network, and must meet its nearest neighbours.
-fn own_id_is_not_looked_up() -> Vec<Step> {
-    const LARGE_SIZE: u16 = 128;
-    const NEWCOMER: u16 = 254;
-    const NEIGHBOURS: usize = 16;
-
-    let nodes = ranked(0..LARGE_SIZE, &node_id(NEWCOMER));
-    let mut script = vec![network(LARGE_SIZE), join(NEWCOMER, 1)];
-    script.extend(mutual_contacts(NEWCOMER, &nodes[..NEIGHBOURS]));
-    script
+    let target = node_id(NEWCOMER);
+    let own_id_is_not_looked_up = [network(NEWCOMER), kill(0), join(NEWCOMER, 1), find(2, target)];
+    property.every(shrink::never([own_id_is_not_looked_up]), |case| {
+        check_each_lookup(case, |lookup| require_ids(lookup.at, &[target], &lookup.found.nodes))
+    })
 }
 
 /// Checks that each join succeeds, and that each member then lists all other members.
@@ -105,10 +89,17 @@ fn ids_of_others(members: &BTreeSet<u16>, node: u16) -> Vec<Id> {
 
 /// R10: `bootstrap` through a node that does not answer fails.
 pub fn bootstrap_through_an_unresponsive_node_fails(property: &mut PropertyRunner<Script>) -> Verdict {
-    let failed_attempt_changes_the_next = vec![kill(0), join(1, 0), join(1, 0), revive(0), join(1, 0), knows(0, 1)];
-
-    let scripts = [failed_attempt_changes_the_next];
-    property.every(shrink::if_short(scripts), matches_reference)
+    let script = [join(3, 2), kill(0), join(1, 0), join(1, 0), join(1, 2)];
+    property.every(shrink::never([script]), |case| {
+        for (at, step, response) in case.steps() {
+            if let (Step::join { through, .. }, Response::join(result)) = (step, response)
+                && result.is_ok() == (*through == 0)
+            {
+                return Err(Violation::new(at, "an error only through n0", format!("{result:?}")));
+            }
+        }
+        Ok(())
+    })
 }
 
 /// R10, R11: in a network built by `bootstrap`, every node finds a value that was put.

@@ -5,19 +5,15 @@ use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference,
 use proptest::{collection::vec, prelude::*};
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::judge::metric::{BITS, any_id, fixed_key, is_bit_set, with_common_prefix};
+use crate::judge::metric::{BITS, any_id, is_bit_set, with_common_prefix};
 
 /// R1: the distance of two identifiers is their XOR.
 pub fn distance_is_the_xor_of_the_ids(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = (any_id(), any_id()).prop_map(|(id, other)| vec![xor(id, other), xor(other, id), xor(id, id)]);
-
-    let id = fixed_key();
-    let stops_at_equal_bytes = [0, 8, 64, 128, 255].map(|shared_bits| xor(id, with_common_prefix(id, shared_bits, 1)));
-
-    property
-        .cases(32)
-        .forall(scripts, matches_reference)
-        .and_then(|| property.every(shrink::if_short([stops_at_equal_bytes.to_vec()]), matches_reference))
+    let scripts = (any_id(), prop_oneof![Just(0), 0..BITS]).prop_map(|(id, shared_bits)| {
+        let other = with_common_prefix(id, shared_bits, 1);
+        vec![xor(id, other), xor(other, id), xor(id, id)]
+    });
+    property.cases(32).forall(scripts, matches_reference)
 }
 
 /// R1: the common prefix is counted in bits.

@@ -1,6 +1,6 @@
 //! The values that a single node or a `Dht` keeps.
 
-use ex14_protocol::{FIRST_SIMILAR, Id, Message, Response, Script, Step, node_id, steps::*};
+use ex14_protocol::{FIRST_SIMILAR, Id, Message, Response, Script, Step, node_id, pseudo_random_id, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference};
 use proptest::{collection::vec, prelude::*, sample::select};
 use sha2::{Digest, Sha256};
@@ -13,6 +13,8 @@ use crate::judge::metric::{any_id, fixed_key};
 const OPPOSITE_NODE: u16 = 255;
 /// A number of contacts that leaves n0 outside the 20 nodes closest to [`OPPOSITE_NODE`].
 const CROWD: u16 = 24;
+/// A number of values that overflows a store with 1024 places.
+const MANY_VALUES: u64 = 1100;
 
 /// Generates one of a few keys: the ID of n0, a far key, a key that differs from that key only in
 /// its first byte, and two keys that differ only in their last byte.
@@ -58,6 +60,8 @@ fn keeps_the_last_values(case: &Case<'_, Script>) -> Result<(), Violation> {
         };
 
         match message {
+            // A full node may refuse further values.
+            Message::Store(..) if reply.is_none() && kept.len() >= 100 => return Ok(()),
             Message::Store(key, value) => {
                 kept.insert(key, value);
             }
@@ -90,11 +94,42 @@ pub fn find_value_returns_the_stored_value(property: &mut PropertyRunner<Script>
     let scripts =
         (no_or_many_contacts(), vec(any_message(), 8..32)).prop_map(|(pings, messages)| [pings, messages].concat());
 
-    property.cases(64).forall(scripts, keeps_the_last_values)
+    let keys = (0..MANY_VALUES).map(pseudo_random_id);
+    let stores = keys.clone().map(|key| receive(1, Message::Store(key, vec![1])));
+    let reads = keys.map(|key| receive(1, Message::FindValue(key)));
+    let full_node_drops_values: Vec<Step> = stores.chain(reads).collect();
+
+    let verdict = property.cases(64).forall(scripts, keeps_the_last_values);
+    verdict.and_then(|| property.burst(&full_node_drops_values, keeps_the_last_values))
 }
 
-/// R12: a `Dht` stores data under its SHA-256, gives `NotFound` for other keys, and starts without
-/// peers.
+/// R12: `fetch` returns the data that `store` has accepted.
+pub fn fetch_returns_the_stored_data(property: &mut PropertyRunner<Script>) -> Verdict {
+    let scripts = vec(short_value().prop_map(dht), 1..5);
+    let mut large_input_is_dropped = vec![dht(vec![1; 70_000])];
+    large_input_is_dropped.extend((0..MANY_VALUES).map(|number| dht(number.to_be_bytes().into())));
+
+    let verdict = property.cases(4).forall(scripts, fetches_accepted_data);
+    verdict.and_then(|| property.burst(&large_input_is_dropped, fetches_accepted_data))
+}
+
+fn fetches_accepted_data(case: &Case<'_, Script>) -> Result<(), Violation> {
+    for (at, step, response) in case.steps() {
+        if let (Step::dht { data }, Response::dht(Some(stored))) = (step, response)
+            && stored.fetched.as_ref() != Ok(data)
+        {
+            return Err(Violation::new(at, "the stored data", format!("{:?}", stored.fetched)));
+        }
+    }
+    Ok(())
+}
+
+/// R12: a `Dht` starts without peers.
+pub fn new_dht_has_no_peers(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.every([vec![dht_peers()]], matches_reference)
+}
+
+/// R12: a `Dht` stores data under its SHA-256, and gives `NotFound` for other keys.
 pub fn data_are_stored_under_their_hash(property: &mut PropertyRunner<Script>) -> Verdict {
     let items = vec(vec(any::<u8>(), 1..200), 1..5);
     property
@@ -102,8 +137,7 @@ pub fn data_are_stored_under_their_hash(property: &mut PropertyRunner<Script>) -
         .forall(items.prop_map(store_and_fetch), matches_reference)
 }
 
-/// Returns a script that fetches all `items` by their hashes before and after it stores them. Then
-/// it fetches an unknown key, and counts the peers.
+/// Returns a script that fetches all `items` by their hashes before and after it stores them.
 fn store_and_fetch(items: Vec<Vec<u8>>) -> Vec<Step> {
     let fetch_by_hash = |data: &Vec<u8>| dht_fetch(Id(Sha256::digest(data).into()));
     let fetches: Vec<Step> = items.iter().map(fetch_by_hash).collect();
@@ -111,6 +145,6 @@ fn store_and_fetch(items: Vec<Vec<u8>>) -> Vec<Step> {
     let mut script = fetches.clone();
     script.extend(items.into_iter().map(dht));
     script.extend(fetches);
-    script.extend([dht_fetch(fixed_key()), dht_peers()]);
+    script.push(dht_fetch(fixed_key()));
     script
 }

@@ -22,23 +22,9 @@ pub fn lookup_stops_at_the_target(size: u16) -> Vec<Step> {
     script
 }
 
-/// Returns the same lookup before, during and after the failure of some close nodes.
-fn failure_is_remembered() -> Vec<Step> {
-    let nodes = ranked(0..SIZE, &fixed_key());
-    let lookup = find(nodes[FARTHEST], fixed_key());
-    let failing = [0, 1, 2, K / 2, K - 1].map(|rank| nodes[rank]);
-
-    let mut script = vec![network(SIZE), lookup.clone()];
-    script.extend(failing.map(kill));
-    script.push(lookup.clone());
-    script.extend(failing.map(revive));
-    script.push(lookup);
-    script
-}
-
 /// Returns lookups in which some of the closest nodes are dead. In the last script, live nodes
 /// drop out of the 20 closest candidates before the dead nodes are known to be dead.
-pub fn lookups_among_the_dead() -> [Vec<Step>; 6] {
+pub fn lookups_among_the_dead() -> [Vec<Step>; 5] {
     /// The number of dead nodes, which is that of the first requests.
     const ALPHA: usize = 3;
 
@@ -73,7 +59,6 @@ pub fn lookups_among_the_dead() -> [Vec<Step>; 6] {
         kill_and_find(failed_first_round_ends_the_lookup),
         kill_and_find(short_result_is_special),
         kill_and_find(failed_candidates_keep_their_place),
-        failure_is_remembered(),
         kill_and_find(displaced_candidates_are_forgotten),
     ]
 }

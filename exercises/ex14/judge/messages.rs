@@ -31,21 +31,9 @@ fn all_responses(listed: &[Id]) -> Vec<Message> {
 
 /// R5: `Ping` is answered with `Pong`, `Store` with `StoreAck`.
 pub fn ping_and_store_are_acknowledged(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = (any_id(), vec(any::<u8>(), 0..9))
-        .prop_map(|(key, value)| vec![receive(1, Message::Ping), receive(2, Message::Store(key, value))]);
-
-    let mut repeated_request_is_not_acknowledged = Vec::new();
-    for value in [vec![], vec![1], vec![1], vec![2]] {
-        let store = Message::Store(fixed_key(), value);
-        repeated_request_is_not_acknowledged.extend([receive(1, store), receive(1, Message::Ping)]);
-    }
-
-    property.cases(32).forall(scripts, matches_reference).and_then(|| {
-        property.every(
-            shrink::if_short([repeated_request_is_not_acknowledged]),
-            matches_reference,
-        )
-    })
+    let store = vec(0..2_u8, 0..2).prop_map(|value| Message::Store(fixed_key(), value));
+    let step = prop_oneof![Just(Message::Ping), store].prop_map(|request| receive(1, request));
+    property.cases(32).forall(vec(step, 1..9), matches_reference)
 }
 
 /// R5: `handle_message` returns `None` for a response.

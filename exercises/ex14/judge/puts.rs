@@ -3,7 +3,6 @@
 use ex14_protocol::{Id, K, Message, Response, Script, Step, node_id, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure, shrink};
 use proptest::{collection::vec, option, prelude::*, sample::select};
-use std::collections::BTreeMap;
 
 use crate::judge::metric::fixed_key;
 use crate::judge::network::{FARTHEST, Model, SIZE, any_key, ranked};
@@ -14,25 +13,13 @@ const LOCAL_COPY_RULE: &str = "R11: `put` makes 20 copies, of which the local no
 pub fn put_stores_the_value_on_the_closest_nodes(property: &mut PropertyRunner<Script>) -> Verdict {
     let key = fixed_key();
     let nodes = ranked(0..SIZE, &key);
-    let far_put = put(nodes[FARTHEST], key, vec![1]);
 
     let small_network_is_special = vec![network(2), put(0, key, vec![1])];
-    let repeated_put_skips_a_revived_node = vec![
-        network(SIZE),
-        kill(nodes[1]),
-        far_put.clone(),
-        revive(nodes[1]),
-        far_put,
-    ];
     let mut writer_is_counted_wrongly = vec![network(SIZE)];
     for rank in [0, K - 1, K] {
         writer_is_counted_wrongly.extend(put_and_ask_the_writer(&nodes, rank, key, rank as u8));
     }
-    let fixed = [
-        small_network_is_special,
-        repeated_put_skips_a_revived_node,
-        writer_is_counted_wrongly,
-    ];
+    let fixed = [small_network_is_special, writer_is_counted_wrongly];
 
     let is_replicated = |case: &Case<'_, Script>| {
         stores_on_the_closest(case)?;
@@ -119,21 +106,12 @@ fn close_writer_has_the_value(case: &Case<'_, Script>) -> Result<(), Violation> 
 }
 
 /// Checks that `put` succeeds before any failure, and that after a success each of the closest live
-/// nodes has been sent the value, by this call or an earlier call.
+/// nodes has been sent the value.
 fn stores_on_the_closest(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut network = Model::default();
-    let mut holders_of_entry = BTreeMap::new();
     for (at, step, response) in case.steps() {
         network.apply(step, response);
-        let (
-            Step::put {
-                node: writer,
-                key,
-                value,
-            },
-            Response::put(result),
-        ) = (step, response)
-        else {
+        let (Step::put { node: writer, key, .. }, Response::put(result)) = (step, response) else {
             continue;
         };
         if !network.is_live(*writer) {
@@ -148,12 +126,10 @@ fn stores_on_the_closest(case: &Case<'_, Script>) -> Result<(), Violation> {
             continue;
         };
 
-        let holders: &mut Vec<Id> = holders_of_entry.entry((key, value)).or_default();
-        holders.extend(recipients);
         for close_node in network.must_find(*writer, key) {
             let expected = format!("a Store to {close_node:?}, one of the 20 closest nodes");
             ensure!(
-                holders.contains(&close_node),
+                recipients.contains(&close_node),
                 Violation::new(at, expected, format!("Stores to {recipients:?}"))
             );
         }

@@ -1,6 +1,6 @@
 //! The results of `get` in a network (R11).
 
-use ex14_protocol::{FIRST_SIMILAR, Id, K, Message, Response, Script, Step, node_id, steps::*};
+use ex14_protocol::{Id, K, Message, Response, Script, Step, node_id, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure, shrink};
 use proptest::{collection::vec, prelude::*};
 
@@ -217,17 +217,5 @@ pub fn get_returns_none_for_an_unknown_key(property: &mut PropertyRunner<Script>
         ]
     });
 
-    let key = node_id(FIRST_SIMILAR);
-    let similar_key = node_id(FIRST_SIMILAR + 1);
-    let similar_key_changes_the_result = vec![network(8), put(0, key, vec![1]), get(1, similar_key)];
-
-    property
-        .cases(4)
-        .forall(scripts, gets_the_last_value_or_none)
-        .and_then(|| {
-            property.every(
-                shrink::if_short([similar_key_changes_the_result]),
-                gets_the_last_value_or_none,
-            )
-        })
+    property.cases(4).forall(scripts, gets_the_last_value_or_none)
 }

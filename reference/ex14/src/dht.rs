@@ -76,6 +76,6 @@ impl Dht {
     /// # }
     /// ```
     pub fn known_peers(&self) -> usize {
-        self.node.routing_table.all_nodes().len()
+        self.node.routing_table.contacts().count()
     }
 }

@@ -75,7 +75,7 @@ impl RoutingTable {
         self.contacts().cloned().collect()
     }
 
-    fn contacts(&self) -> impl Iterator<Item = &NodeAddr> {
+    pub(crate) fn contacts(&self) -> impl Iterator<Item = &NodeAddr> {
         self.buckets.iter().flat_map(|bucket| &bucket.nodes)
     }
 }
