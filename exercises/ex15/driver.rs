@@ -285,6 +285,10 @@ impl Clusters for Driver {
         self.current_manager().published()
     }
 
+    fn trigger_election(&mut self) -> Option<u64> {
+        self.current_manager().elect()
+    }
+
     fn probe(&mut self, live: Answer, ready: Answer) -> Health {
         probes::probe(live, ready)
     }

@@ -168,7 +168,7 @@ runner::protocol! {
         };
         /// Starts or restarts a node with no state, and calls `set_peers` on all nodes.
         fn revive(id: u64) => "// node {id} comes up, as a new LeaderElection; set_peers on all";
-        /// Starts elections, then delivers all messages in an order seeded by `order`.
+        /// Starts elections, and delivers all messages in an order seeded by `order`.
         fn elect(starters: Vec<u64>, order: u16) -> Outcome =>
             "// start_election on {starters:?}; deliver all messages (order {order})";
         /// Calls `on_timeout` from the highest node down, and delivers all messages after each
@@ -205,6 +205,8 @@ runner::protocol! {
         fn check() -> Vec<(u64, State)> => "manager.check_members_at(now); manager.members() // id, state";
         /// Returns the IDs that a new subscriber sees, sorted.
         fn published() -> Vec<u64> => "manager.subscribe().borrow()";
+        /// Holds an election. Returns the manager's leader.
+        fn trigger_election() -> Option<u64> => "manager.trigger_election().await; manager.leader()";
 
         /// Probes a server with these responses. Other paths give 404.
         fn probe(live: Answer, ready: Answer) -> Health =>

@@ -65,12 +65,17 @@ impl Cluster {
     /// `seed` chooses.
     pub(super) fn elect(&mut self, starters: &[u64], seed: u16) -> Outcome {
         self.winners.clear();
+        let mut order = RandomOrder::new(seed.into());
         for &id in starters {
             self.call_node(id, LeaderElection::start_election);
+
+            // The next candidate may have voted before it stands.
+            if self.algorithm == Algorithm::RaftBased {
+                self.deliver(&mut order, usize::from(seed % 3));
+            }
         }
 
-        let mut order = RandomOrder::new(seed.into());
-        let is_quiet = self.deliver_all(&mut order);
+        let is_quiet = self.deliver(&mut order, MAX_DELIVERIES);
         self.finish_step(is_quiet)
     }
 
@@ -84,7 +89,7 @@ impl Cluster {
         for id in running.into_iter().rev() {
             self.network.local(id, "timeout");
             self.call_node(id, LeaderElection::on_timeout);
-            is_quiet &= self.deliver_all(&mut order);
+            is_quiet &= self.deliver(&mut order, MAX_DELIVERIES);
         }
         self.finish_step(is_quiet)
     }
@@ -106,9 +111,9 @@ impl Cluster {
         }
     }
 
-    /// Delivers messages up to the limit. Returns whether none is left.
-    fn deliver_all(&mut self, order: &mut RandomOrder<u64>) -> bool {
-        for _ in 0..MAX_DELIVERIES {
+    /// Delivers up to `limit` messages. Returns whether none is left.
+    fn deliver(&mut self, order: &mut RandomOrder<u64>, limit: usize) -> bool {
+        for _ in 0..limit {
             let Some(Envelope { from, to, message, .. }) = order.deliver(&mut self.network) else {
                 return true;
             };

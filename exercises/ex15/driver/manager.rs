@@ -73,6 +73,12 @@ impl Manager {
         members
     }
 
+    /// Holds an election, and returns the leader.
+    pub(super) fn elect(&mut self) -> Option<u64> {
+        self.runtime.block_on(self.manager.trigger_election());
+        self.manager.leader().map(|leader| leader.0)
+    }
+
     /// Lets background tasks run, and returns the IDs that a new subscriber then sees.
     pub(super) fn published(&mut self) -> Vec<u64> {
         self.runtime.advance(Duration::from_millis(1));

@@ -18,10 +18,7 @@ const READY_PATH: &str = "/ready";
 const SUCCESS: Answer = Answer::Status(200);
 
 fn start_server(live: Option<Answer>, ready: Option<Answer>) -> Server {
-    let server = Server::start();
-    server.set_answer(LIVE_PATH, live);
-    server.set_answer(READY_PATH, ready);
-    server
+    Server::start(HashMap::from([(LIVE_PATH, live), (READY_PATH, ready)]))
 }
 
 fn new_checker(interval: Duration) -> HealthChecker {

@@ -5,7 +5,7 @@ use std::collections::HashMap;
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::{SocketAddr, TcpListener, TcpStream};
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError, mpsc};
+use std::sync::{Arc, mpsc};
 use std::thread::{self, JoinHandle};
 use std::time::Duration;
 
@@ -16,19 +16,12 @@ const READ_TIMEOUT: Duration = Duration::from_secs(20);
 const MAX_REQUEST_BYTES: u64 = 8192;
 
 /// The answer for each path. `None` leaves the connection open without an answer.
-type Answers = HashMap<String, Option<Answer>>;
+type Answers = HashMap<&'static str, Option<Answer>>;
 
 /// The state that the threads of a server share.
-#[derive(Default)]
 struct Shared {
-    answers: Mutex<Answers>,
+    answers: Answers,
     is_stopped: AtomicBool,
-}
-
-impl Shared {
-    fn answers(&self) -> MutexGuard<'_, Answers> {
-        self.answers.lock().unwrap_or_else(PoisonError::into_inner)
-    }
 }
 
 /// A server, which runs until it is dropped.
@@ -39,12 +32,13 @@ pub(super) struct Server {
 }
 
 impl Server {
-    /// Starts a server that answers 404 on every path.
-    pub(super) fn start() -> Self {
+    /// Starts a server that gives these `answers`, and 404 on other paths.
+    pub(super) fn start(answers: Answers) -> Self {
         let listener = TcpListener::bind("127.0.0.1:0").expect("a loopback has free ports");
         let address = listener.local_addr().expect("the listener is bound");
 
-        let shared = Arc::new(Shared::default());
+        let is_stopped = AtomicBool::new(false);
+        let shared = Arc::new(Shared { answers, is_stopped });
         let shared_with_thread = Arc::clone(&shared);
         let accepting_thread = thread::spawn(move || accept_connections(&listener, &shared_with_thread));
 
@@ -53,11 +47,6 @@ impl Server {
             shared,
             accepting_thread: Some(accepting_thread),
         }
-    }
-
-    /// Sets the answer to requests for `path`. With `None`, these requests are never answered.
-    pub(super) fn set_answer(&self, path: &str, answer: Option<Answer>) {
-        self.shared.answers().insert(path.to_owned(), answer);
     }
 }
 
@@ -97,7 +86,7 @@ fn accept_connections(listener: &TcpListener, shared: &Arc<Shared>) {
 /// Answers one request. If its path gets no answer, waits until the channel `stop` is closed.
 fn serve(stream: &TcpStream, shared: &Shared, stop: &mpsc::Receiver<()>) {
     let request_line = read_request(stream);
-    let answer = shared.answers().get(requested_path(&request_line)).copied();
+    let answer = shared.answers.get(requested_path(&request_line)).copied();
 
     match answer {
         Some(Some(answer)) => write_answer(stream, answer),

@@ -8,9 +8,7 @@ use proptest::prelude::*;
 use proptest::sample::{select, subsequence};
 
 use crate::judge::distinct_ids;
-use crate::judge::messages::{
-    claims_to_lead, coordinator_from, election_from, leader_queries, ok_from, sends_election, sent_messages,
-};
+use crate::judge::messages::{claims_to_lead, coordinator_from, election_from, ok_from, sends_election, sent_messages};
 
 /// The facts that decide whether a bully node may lead.
 struct BullyNode {
@@ -29,7 +27,13 @@ impl BullyNode {
             Step::set_peers { peers } => self.peers.clone_from(peers),
             Step::timeout {} if self.is_unanswered => self.may_lead = true,
             Step::receive { from, message } if *from > self.id => {
-                self.receive_from_higher_peer(message);
+                self.is_unanswered = false;
+
+                // A node may ignore a winner that is not the highest of its peers.
+                let is_from_highest = self.peers.iter().max() == Some(from);
+                if is_from_highest && matches!(message, Message::Coordinator(_)) {
+                    self.may_lead = false;
+                }
             }
             _ => {}
         }
@@ -41,17 +45,6 @@ impl BullyNode {
         let is_highest = self.peers.iter().all(|peer| *peer < self.id);
         if is_highest {
             self.may_lead = true;
-        }
-    }
-
-    fn receive_from_higher_peer(&mut self, message: &Message) {
-        match message {
-            Message::Ok(_) => self.is_unanswered = false,
-            Message::Coordinator(_) => {
-                self.is_unanswered = false;
-                self.may_lead = false;
-            }
-            _ => {}
         }
     }
 }
@@ -139,7 +132,7 @@ fn histories(calls: Vec<Step>, queries: Vec<Step>) -> impl Strategy<Value = Vec<
 /// R3: a bully node answers lower candidates, does not take the lead over a higher peer, and steps
 /// down for a higher leader.
 pub fn bully_node_yields_to_higher_nodes(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = histories(vec![start()], leader_queries(property));
+    let scripts = histories(vec![start()], vec![leader(), is_leader()]);
     property.cases(192).forall(scripts, yields_to_higher_nodes)
 }
 

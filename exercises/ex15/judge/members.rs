@@ -133,7 +133,19 @@ pub fn check_members_suspects_only_silent_members(property: &mut PropertyRunner<
         ]
         .concat()
     });
-    property.cases(64).forall(scripts, trusts_only_live_members)
+    let full_table_ignores_senders = [manager(0), beat_regularly((1..300).collect(), 1), check()];
+
+    let verdict = property.cases(64).forall(scripts, trusts_only_live_members);
+    verdict.and_then(|| property.burst(&full_table_ignores_senders, trusts_only_live_members))
+}
+
+/// R8: a manager does not take the lead over a higher member whose heartbeats arrive.
+pub fn trigger_election_yields_to_a_higher_member(property: &mut PropertyRunner<Script>) -> Verdict {
+    let script = vec![manager(2), beat_regularly(vec![1, 7], BEATS), trigger_election()];
+    check_fixed(property, &[script], |case| match case.steps().next_back() {
+        Some((at, _, Response::trigger_election(Some(2)))) => Err(Violation::new(at, "Some(7) or None", "Some(2)")),
+        _ => Ok(()),
+    })
 }
 
 /// The property that each `detection_delay` is longer than the one before.

@@ -1,7 +1,6 @@
 //! Steps that deliver a message to the single node, and the meaning of the node's responses.
 
-use ex15_protocol::{Algorithm, Message, Outgoing, Response, Script, Step, steps::*};
-use judge::PropertyRunner;
+use ex15_protocol::{Message, Outgoing, Response, Step, steps::*};
 
 /// Returns the step in which the node receives an `Election` from `sender`.
 pub fn election_from(sender: u64) -> Step {
@@ -39,15 +38,4 @@ pub fn claims_to_lead(id: u64, response: &Response) -> bool {
     let announces_itself = sent.iter().any(|outgoing| outgoing.message == Message::Coordinator(id));
 
     announces_itself || *response == Response::leader(Some(id)) || *response == Response::is_leader(true)
-}
-
-/// Returns the queries that show the leader. `is_leader` is not a core operation, so it is left out
-/// if the submission lacks it.
-pub fn leader_queries(property: &mut PropertyRunner<Script>) -> Vec<Step> {
-    let probe = [node(1, Algorithm::Bully, vec![2]), is_leader()];
-    if property.returns(&probe) {
-        vec![leader(), is_leader()]
-    } else {
-        vec![leader()]
-    }
 }

@@ -30,21 +30,38 @@ fn leaves_at_most_one_leader(election: &Election) -> Result<(), Violation> {
     Ok(())
 }
 
-/// R5: of several candidates that start at once, at most one is anybody's leader in the end.
+/// R5: of several candidates that start together, at most one is anybody's leader in the end. A
+/// candidate that reaches no majority does not win, even if it stands twice.
 pub fn majority_elects_at_most_one_leader(property: &mut PropertyRunner<Script>) -> Verdict {
     let parts =
         distinct_ids(0..40, 3..8).prop_flat_map(|ids| (subsequence(ids.clone(), 2..=3), Just(ids), any::<u16>()));
     let scripts =
         parts.prop_map(|(starters, ids, order)| vec![cluster(Algorithm::RaftBased, ids), elect(starters, order)]);
 
-    // An unwritten `RaftBased` elects no second leader. The next check reports it.
-    let sole_candidacy = [cluster(Algorithm::RaftBased, vec![1, 2, 3]), elect(vec![3], 0)];
-    let verdict = property.tolerating_panics(&[sole_candidacy], |property| {
-        property.cases(256).forall(scripts, |case| {
-            elections(case).iter().try_for_each(leaves_at_most_one_leader)
-        })
+    let minorities = (4..8).map(|size| sole_candidacy(size, size / 2, 2));
+
+    let verdict = property.cases(512).forall(scripts, |case| {
+        elections(case).iter().try_for_each(leaves_at_most_one_leader)
     });
+    let verdict = verdict.and_then(|| property.every(shrink::never(minorities), has_no_winner));
     property.require_progress(verdict, elects_a_leader())
+}
+
+fn has_no_winner(case: &Case<'_, Script>) -> Result<(), Violation> {
+    for Election { at, outcome, .. } in elections(case) {
+        if let Some(winner) = outcome.winners.first() {
+            return Err(Violation::new(at, "no leader", format!("node {winner} became leader")));
+        }
+    }
+    Ok(())
+}
+
+/// Returns a script in which `live` of `size` nodes run, and the highest stands `attempts` times.
+fn sole_candidacy(size: u64, live: u64, attempts: usize) -> Vec<Step> {
+    let mut script = vec![cluster(Algorithm::RaftBased, (1..=size).collect())];
+    script.extend((1..=size - live).map(|id| crash(id, Crash::Silent)));
+    script.push(elect(vec![size; attempts], 0));
+    script
 }
 
 /// The property that the sole candidate leads exactly if more than half of the nodes run.
@@ -64,12 +81,7 @@ fn wins_with_a_majority(case: &Case<'_, Script>) -> Result<(), Violation> {
 pub fn candidate_wins_exactly_with_a_majority(property: &mut PropertyRunner<Script>) -> Verdict {
     let mut scripts = Vec::new();
     for size in 2..8 {
-        for crashes in 0..size - 1 {
-            let mut script = vec![cluster(Algorithm::RaftBased, (1..=size).collect())];
-            script.extend((1..=crashes).map(|id| crash(id, Crash::Silent)));
-            script.push(elect(vec![size], 0));
-            scripts.push(script);
-        }
+        scripts.extend((2..=size).map(|live| sole_candidacy(size, live, 1)));
     }
     property.every(shrink::never(scripts), wins_with_a_majority)
 }

@@ -38,7 +38,7 @@ impl ClusterManager {
             detectors: Mutex::default(),
             membership_tx: watch::Sender::new(Vec::new()),
             leader_election: LeaderElection::new(local_id, config.election_algorithm),
-            shard_manager: ShardManager::new(config.num_shards),
+            shard_manager: ShardManager::unassigned(config.num_shards),
             config,
         }
     }
@@ -186,7 +186,7 @@ impl ClusterManager {
         if *self.membership_tx.borrow() == present {
             return;
         }
-        self.shard_manager.rebalance(&present);
+        self.shard_manager.move_shards(&present);
         self.membership_tx.send_replace(present);
     }
 }

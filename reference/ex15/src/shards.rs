@@ -32,6 +32,10 @@ impl ShardManager {
     /// Creates a manager with all shards unassigned.
     #[must_use]
     pub fn new(num_shards: u32) -> Self {
+        Self::unassigned(num_shards)
+    }
+
+    pub(crate) fn unassigned(num_shards: u32) -> Self {
         Self {
             num_shards,
             assignments: DashMap::new(),
@@ -54,11 +58,15 @@ impl ShardManager {
     ///
     /// If the shards do not divide evenly, the most loaded nodes each keep one extra.
     pub fn rebalance(&self, nodes: &[NodeId]) -> Vec<ShardMove> {
+        self.move_shards(nodes)
+    }
+
+    pub(crate) fn move_shards(&self, nodes: &[NodeId]) -> Vec<ShardMove> {
         let _turn = self.turn.lock().unwrap_or_else(PoisonError::into_inner);
         let mut room = self.quotas(nodes);
         let mut unassigned = Vec::new();
         for shard in (0..self.num_shards).map(ShardId) {
-            let owner = self.get_owner(shard);
+            let owner = self.owner_of(shard);
             match owner.and_then(|owner| room.get_mut(&owner)) {
                 Some(left) if *left > 0 => *left -= 1,
                 _ => unassigned.push((shard, owner)),
@@ -80,6 +88,10 @@ impl ShardManager {
     /// Returns the owner of `shard`, if it is assigned.
     #[must_use]
     pub fn get_owner(&self, shard: ShardId) -> Option<NodeId> {
+        self.owner_of(shard)
+    }
+
+    fn owner_of(&self, shard: ShardId) -> Option<NodeId> {
         self.assignments.get(&shard).map(|owner| *owner)
     }
 
@@ -91,7 +103,7 @@ impl ShardManager {
     /// The shards of a node, in order.
     pub(crate) fn shards_of(&self, node: NodeId) -> Vec<ShardId> {
         let all = (0..self.num_shards).map(ShardId);
-        all.filter(|shard| self.get_owner(*shard) == Some(node)).collect()
+        all.filter(|shard| self.owner_of(*shard) == Some(node)).collect()
     }
 
     /// Returns the target shard count for each node.
