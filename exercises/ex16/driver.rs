@@ -71,7 +71,12 @@ impl Driver {
         self.metadata.get_or_insert_with(MetadataMap::new)
     }
 
+    /// Returns the address for `port`. The address for 50051 starts with the address for 5005.
     fn address(&mut self, port: Port) -> String {
+        let has_five_digits = port >= 10_000;
+        if has_five_digits {
+            return format!("{}{}", self.address(port / 10), port % 10);
+        }
         self.addresses.entry(port).or_insert_with(servers::new_address).clone()
     }
 }

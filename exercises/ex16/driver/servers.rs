@@ -13,9 +13,9 @@ use super::{Driver, let_tasks_run};
 
 /// Returns an unused loopback address, because servers may last as long as the process.
 pub(super) fn new_address() -> String {
-    // The system gives higher ports to outgoing connections.
-    const FIRST_PORT: u32 = 10_000;
-    const PORTS: u32 = 20_000;
+    // Even with a fifth digit, these ports are below the ports of outgoing connections.
+    const FIRST_PORT: u32 = 1024;
+    const PORTS: u32 = 2250;
     static NEXT: AtomicU32 = AtomicU32::new(0);
 
     let number = NEXT.fetch_add(1, Ordering::Relaxed);

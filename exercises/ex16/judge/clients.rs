@@ -1,41 +1,48 @@
 //! Checks of calls through clients.
 
-use ex16_protocol::{ErrorCode, Port, Response, Script, name, steps::*};
+use ex16_protocol::{ErrorCode, Port, Response, Script, Step, name, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
-use proptest::{collection::vec, prelude::*};
+use proptest::{collection::vec, prelude::*, sample::select};
 
 use crate::judge::model::keeps_users;
 
 const PORT: Port = 50051;
 const OTHER_PORT: Port = 50052;
 const UNSERVED_PORT: Port = 50053;
+/// A port whose digits start the other ports.
+const SHORT_PORT: Port = 5005;
 
 /// R7: a client finds the users of the server at its address, and no others.
 pub fn clients_reach_the_service(property: &mut PropertyRunner<Script>) -> Verdict {
     // A panic at an address without a server returns no wrong user.
     let survives_without_server = property.returns(&[client_get(UNSERVED_PORT, 1)]);
-    let last_port = if survives_without_server {
-        UNSERVED_PORT
-    } else {
-        OTHER_PORT
-    };
+    let histories = prop_oneof![
+        two_servers(OTHER_PORT, survives_without_server.then_some(SHORT_PORT)),
+        two_servers(SHORT_PORT, survives_without_server.then_some(UNSERVED_PORT)),
+    ];
+    property.cases(96).forall(histories, keeps_users)
+}
 
-    let calls_up_to = |last_port: Port| {
+/// Generates calls to a server at `PORT`, and later also to a second server and an unserved port.
+fn two_servers(second_port: Port, unserved_port: Option<Port>) -> impl Strategy<Value = Vec<Step>> {
+    let mut all_ports = vec![PORT, second_port];
+    all_ports.extend(unserved_port);
+
+    let calls_to = |ports: Vec<Port>| {
         let step = prop_oneof![
-            8 => (PORT..=last_port, 0..6_u8).prop_map(|(port, user)| client_get(port, user)),
-            1 => (PORT..=last_port).prop_map(connect),
+            8 => (select(ports.clone()), 0..6_u8).prop_map(|(port, user)| client_get(port, user)),
+            1 => select(ports).prop_map(connect),
             1 => (1..100_000_u64).prop_map(idle),
         ];
         vec(step, 0..10)
     };
-    let histories = (calls_up_to(PORT), calls_up_to(last_port)).prop_map(|(earlier_calls, later_calls)| {
+    (calls_to(vec![PORT]), calls_to(all_ports)).prop_map(move |(earlier_calls, later_calls)| {
         let mut script = vec![serve(PORT, vec![1, 2])];
         script.extend(earlier_calls);
-        script.push(serve(OTHER_PORT, vec![3, 4, 5]));
+        script.push(serve(second_port, vec![3, 4, 5]));
         script.extend(later_calls);
         script
-    });
-    property.cases(96).forall(histories, keeps_users)
+    })
 }
 
 /// R8: a client gets the same error for an unknown ID as a direct call does.
