@@ -20,8 +20,8 @@ use ex08::proto::task_service_client::TaskServiceClient;
 use ex08::proto::{CreateTaskRequest, Task, TaskEvent, TaskUpdate};
 use ex08::{GrpcServerBuilder, GrpcServerConfig};
 use ex08_protocol::{
-    Admitted, Balance, CODES, ChainCall, Code, Events, Health, HealthCall, Input, Method, Metrics, Policy, RetriedCall,
-    Services, Shutdown, Slot, State, TaskView, Validity,
+    Admitted, Balance, CODES, ChainCall, Code, Events, Extra, Health, HealthCall, Input, Method, Metrics, Policy,
+    RetriedCall, Services, Shutdown, Slot, State, TaskView, Validity,
 };
 use runner::aio::{Flavor, Runtime};
 use runner::collections::VecMap;
@@ -394,8 +394,12 @@ impl Services for Driver {
         self.runtime.block_on(health::run_calls(calls))
     }
 
-    fn extras(&mut self, health: bool, reflection: bool) -> (bool, bool) {
-        self.runtime.block_on(extras::extras(health, reflection))
+    fn race_health(&mut self, schedule: Schedule) -> Raced<bool> {
+        health::race(&self.runtime, schedule)
+    }
+
+    fn extras(&mut self, asked: Extra, enabled: Vec<Extra>) -> bool {
+        self.runtime.block_on(extras::extras(asked, enabled))
     }
 
     fn message(&mut self, limit: u32, size: u32) -> bool {

@@ -50,7 +50,7 @@ pub enum Code {
     StillOpen,
     /// A stream ended early, or a response has the wrong content.
     WrongResponse,
-    /// Polling for the response gave up.
+    /// No response came in time.
     NoResponse,
 }
 
@@ -209,6 +209,15 @@ pub enum Health {
     NotServing,
 }
 
+/// An auxiliary service of a server.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Extra {
+    /// Reports the server or the task service as `SERVING`.
+    Health,
+    /// Lists the task service.
+    Reflection,
+}
+
 /// A method of the task service.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Method {
@@ -363,9 +372,12 @@ runner::protocol! {
 
         /// Returns the statuses that each call produced.
         fn health(calls: Vec<HealthCall>) -> Vec<Vec<Health>> => "HealthCheckService::new() // then {calls:?}";
-        /// Returns whether health checks and reflection answer.
-        fn extras(health: bool, reflection: bool) -> (bool, bool)
-            => "(health is SERVING, reflection lists TaskService) // enabled in the configuration and the builder: ({health}, {reflection})";
+        /// Sets two statuses at once. Each result tells whether a watcher ends with the current status.
+        fn race_health(schedule: Schedule) -> Raced<bool>
+            => "race(set_status(Serving), set_status(NotServing)) // whether a watcher's last status is that of get_status";
+        /// Returns whether the `asked` service answers on a server with the `enabled` services.
+        fn extras(asked: Extra, enabled: Vec<Extra>) -> bool
+            => "{asked:?} answers for TaskService // enabled in the configuration and the builder: {enabled:?}";
 
         /// Returns whether a call with a message of about `size` bytes succeeds.
         fn message(limit: u32, size: u32) -> bool

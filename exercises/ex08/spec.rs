@@ -203,10 +203,12 @@ fn listening() -> (TcpListener, String) {
     (listener, endpoint)
 }
 
-/// The default configuration, with the address of `listener`.
+/// A configuration with the address of `listener`, and without auxiliary services.
 fn server_config(listener: &TcpListener) -> GrpcServerConfig {
     GrpcServerConfig {
         listen_addr: listener.local_addr().unwrap().to_string(),
+        enable_reflection: false,
+        enable_health_check: false,
         ..GrpcServerConfig::default()
     }
 }
@@ -338,16 +340,20 @@ async fn test_address_in_use() {
     }
 }
 
-/// R12: a call that never gets a response ends with an error.
+/// R12: a call that never gets a response ends with an error, but not before `request_timeout_ms`.
 #[tokio::test]
 async fn test_request_timeout() {
     let (_listener, endpoint) = listening();
-    let client: GrpcClient<()> = GrpcClient::connect(client_config(vec![endpoint])).await.unwrap();
+    let mut config = client_config(vec![endpoint]);
+    config.request_timeout_ms = 900;
+    let client: GrpcClient<()> = GrpcClient::connect(config).await.unwrap();
     let stalled = |_: ()| std::future::pending::<Result<Response<()>, Status>>();
 
     tokio::time::pause();
-    let result = timeout(Duration::from_secs(3600), client.call_with_retry((), stalled)).await;
-    assert!(result.expect("the call still runs after an hour").is_err());
+    let start = tokio::time::Instant::now();
+    let result = timeout(Duration::from_secs(60), client.call_with_retry((), stalled)).await;
+    assert!(result.expect("the call still runs after a minute").is_err());
+    assert!(start.elapsed() > Duration::from_millis(450), "the call ends too early");
 }
 
 /// R12: a call is tried again after Unavailable.

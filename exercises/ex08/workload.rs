@@ -48,6 +48,8 @@ async fn start_server() -> TaskServiceClient<Channel> {
 
     let config = GrpcServerConfig {
         listen_addr: address.to_string(),
+        enable_reflection: false,
+        enable_health_check: false,
         ..GrpcServerConfig::default()
     };
     let server = GrpcServerBuilder::new(config).build().await.expect("`build` failed");

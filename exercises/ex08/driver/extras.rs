@@ -2,7 +2,7 @@
 
 use super::{await_response, channel, config, start_built};
 use ex08::GrpcServerBuilder;
-use ex08_protocol::Code;
+use ex08_protocol::{Code, Extra};
 use tonic::transport::Channel;
 use tonic_health::pb::HealthCheckRequest;
 use tonic_health::pb::health_check_response::ServingStatus;
@@ -15,24 +15,34 @@ use tonic_reflection::pb::v1::server_reflection_response::MessageResponse;
 /// The name of the task service on the wire.
 const TASK_SERVICE: &str = "taskservice.TaskService";
 
-/// Starts a server, and returns whether its health and reflection services answer. The
-/// configuration and the builder agree, because the text does not say which of them wins.
-pub(super) async fn extras(health: bool, reflection: bool) -> (bool, bool) {
+/// Starts a server, and returns whether the `asked` service answers. The configuration and the
+/// builder agree, because the text does not say which of them wins.
+pub(super) async fn extras(asked: Extra, enabled: Vec<Extra>) -> bool {
     let mut config = config();
-    config.enable_health_check = health;
-    config.enable_reflection = reflection;
+    config.enable_health_check = enabled.contains(&Extra::Health);
+    config.enable_reflection = enabled.contains(&Extra::Reflection);
 
     let mut builder = GrpcServerBuilder::new(config.clone());
-    if reflection {
-        builder = builder.with_reflection();
+    if config.enable_reflection {
+        builder = enable_reflection(builder);
     }
-    if health {
-        builder = builder.with_health_check();
+    if config.enable_health_check {
+        builder = enable_health_check(builder);
     }
     let channel = channel(start_built(builder, &config).await);
 
-    let is_healthy = is_serving(&channel, "").await || is_serving(&channel, TASK_SERVICE).await;
-    (is_healthy, lists_the_task_service(&channel).await)
+    match asked {
+        Extra::Health => is_serving(&channel, "").await || is_serving(&channel, TASK_SERVICE).await,
+        Extra::Reflection => lists_the_task_service(&channel).await,
+    }
+}
+
+fn enable_reflection(builder: GrpcServerBuilder) -> GrpcServerBuilder {
+    builder.with_reflection()
+}
+
+fn enable_health_check(builder: GrpcServerBuilder) -> GrpcServerBuilder {
+    builder.with_health_check()
 }
 
 /// Returns whether the health service reports `service` as `SERVING`.

@@ -2,6 +2,8 @@
 
 use ex08::{HealthCheckService, HealthStatus};
 use ex08_protocol::{Health, HealthCall};
+use runner::aio::Runtime;
+use runner::schedule::{Raced, Schedule};
 use std::time::Duration;
 use tokio::sync::broadcast::Receiver;
 
@@ -32,8 +34,8 @@ pub(super) async fn run_calls(calls: Vec<HealthCall>) -> Vec<Vec<Health>> {
         match call {
             HealthCall::Set(name, health) => service.set_status(&name, to_api(health)).await,
             HealthCall::Get(name) => results[index].push(from_api(service.get_status(&name).await)),
-            HealthCall::Watch(name) => watchers.push((index, service.watch(&name))),
-            HealthCall::WatchAndDrop(name) => drop(service.watch(&name)),
+            HealthCall::Watch(name) => watchers.push((index, watch(&service, &name))),
+            HealthCall::WatchAndDrop(name) => drop(watch(&service, &name)),
         }
 
         // Watchers keep up, so that a channel of any capacity suffices.
@@ -42,6 +44,28 @@ pub(super) async fn run_calls(calls: Vec<HealthCall>) -> Vec<Vec<Health>> {
         }
     }
     results
+}
+
+fn watch(service: &HealthCheckService, name: &str) -> Receiver<HealthStatus> {
+    service.watch(name)
+}
+
+/// Sets two statuses at once. Returns for each call whether a watcher ends with the current status.
+pub(super) fn race(runtime: &Runtime, schedule: Schedule) -> Raced<bool> {
+    let service = runtime.block_on(async { HealthCheckService::new() });
+    let mut watcher = runtime.block_on(async { watch(&service, "a") });
+
+    let raced = runtime.race(
+        schedule,
+        || service.set_status("a", HealthStatus::Serving),
+        || service.set_status("a", HealthStatus::NotServing),
+    );
+
+    // A channel for one status first reports that the watcher has lagged.
+    let mut received = runtime.block_on(drain(&mut watcher));
+    received.extend(runtime.block_on(drain(&mut watcher)));
+    let current = from_api(runtime.block_on(service.get_status("a")));
+    raced.map(|_| received.last() == Some(&current))
 }
 
 /// Returns the statuses that `watcher` receives until no more come.

@@ -11,19 +11,6 @@ const USUAL_HEADER: &str = "Bearer x1";
 /// The constructor of the step `auth` or `authenticated_call`.
 type Request = fn(Option<String>, Validity) -> Step;
 
-/// Returns a script of `request`s in which a token becomes valid, and later stops being valid.
-fn verdict_is_cached(request: Request) -> Vec<Step> {
-    let header = |text: &str| Some(text.to_owned());
-    vec![
-        request(header("Bearer a"), Invalid),
-        request(header("Bearer a"), Valid),
-        request(None, Invalid),
-        request(header("Bearer b"), Invalid),
-        request(header("Bearer a"), Insufficient),
-        request(header("Bearer a"), Expired),
-    ]
-}
-
 /// Generates scripts of `request`s. Each has the usual header, one of `other_headers`, or none.
 fn request_histories(request: Request, other_headers: &'static [&str]) -> impl Strategy<Value = Vec<Step>> {
     let header = prop_oneof![1 => Just(USUAL_HEADER), 2 => select(other_headers)];
@@ -31,7 +18,7 @@ fn request_histories(request: Request, other_headers: &'static [&str]) -> impl S
     let validity = select(vec![Valid, Valid, Invalid, Expired, Insufficient]);
 
     let step = (header, validity).prop_map(move |(header, validity)| request(header, validity));
-    vec(step, 1..10)
+    vec(step, 10..16)
 }
 
 /// R7: a missing, invalid or expired token gives `UNAUTHENTICATED`, and a lack of permissions gives
@@ -41,7 +28,11 @@ pub fn auth_interceptor_returns_the_code_of_the_error(property: &mut PropertyRun
     for validity in [Invalid, Expired, Insufficient] {
         scripts.push([auth(Some(USUAL_HEADER.into()), validity)]);
     }
-    property.every(shrink::never(scripts), matches_reference)
+
+    let short_header_panics = [auth(Some("x1".into()), Invalid)];
+    property
+        .every(shrink::never(scripts), matches_reference)
+        .and_then(|| property.every(shrink::never([short_header_panics]), accepts_only_valid_tokens))
 }
 
 /// R7: `AuthInterceptor` accepts only a token that the validator accepts now.
@@ -89,12 +80,9 @@ pub fn server_with_auth_serves_only_valid_tokens(property: &mut PropertyRunner<S
     ];
 
     let verdict = property
-        .every(
-            shrink::by_steps([verdict_is_cached(authenticated_call)]),
-            accepts_only_valid_tokens,
-        )
-        .and_then(|| property.cases(4).forall(histories, accepts_only_valid_tokens))
-        .and_then(|| property.every_unless_panic(with_other_services, accepts_only_valid_tokens));
+        .cases(4)
+        .forall(histories, accepts_only_valid_tokens)
+        .and_then(|| property.every(shrink::never(with_other_services), accepts_only_valid_tokens));
 
     let valid_call = [authenticated_call(Some(USUAL_HEADER.into()), Valid)];
     let is_served = |response: &Response| *response == Response::authenticated_call(true);

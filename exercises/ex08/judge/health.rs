@@ -7,49 +7,48 @@ use ex08_protocol::HealthCall::{Get, Set, Watch, WatchAndDrop};
 use ex08_protocol::{Health, HealthCall, Response, Script, Step, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
 use proptest::{collection::vec, prelude::*, sample::select};
-
-use crate::judge::each_alone;
+use runner::schedule::Schedule;
 
 /// The service that most calls name.
 const SERVICE: &str = "a";
 
-/// R8: `get_status` returns the last status set, and each watcher receives its service's changes
-/// in order.
-pub fn health_watchers_receive_changes_in_order(property: &mut PropertyRunner<Script>) -> Verdict {
-    let name = || select(vec![SERVICE, SERVICE, SERVICE, "a.b", "b"]).prop_map(str::to_owned);
-    let status = select(vec![Serving, NotServing, Unknown]);
-    let call = prop_oneof![
-        4 => (name(), status).prop_map(|(name, status)| Set(name, status)),
-        2 => name().prop_map(Get),
-        2 => name().prop_map(Watch),
-        1 => name().prop_map(WatchAndDrop),
-    ];
-    let generated = vec(call, 2..11).prop_map(|calls| vec![health(calls)]);
-
-    let fixed = [dropped_watcher_closes_the_channel()];
-
-    property
-        .cases(32)
-        .forall(generated, reports_health)
-        .and_then(|| property.every(each_alone(fixed), reports_health))
+fn any_name() -> impl Strategy<Value = String> {
+    select(vec![SERVICE, SERVICE, SERVICE, "a.b", "b"]).prop_map(str::to_owned)
 }
 
-/// Returns calls in which watchers leave before and between those that stay.
-fn dropped_watcher_closes_the_channel() -> Step {
-    let service = || SERVICE.to_owned();
-    health(vec![
-        WatchAndDrop(service()),
-        Set(service(), Serving),
-        Get(service()),
-        Watch(service()),
-        WatchAndDrop(service()),
-        Watch(service()),
-        Get(service()),
-        Set(service(), NotServing),
-        Set(service(), Unknown),
-        Get(service()),
-        Set(service(), Serving),
-    ])
+fn any_set_or_get() -> impl Strategy<Value = HealthCall> {
+    let status = select(vec![Serving, NotServing, Unknown]);
+    prop_oneof![
+        2 => (any_name(), status).prop_map(|(name, status)| Set(name, status)),
+        1 => any_name().prop_map(Get),
+    ]
+}
+
+/// R8: `get_status` returns the last status set for the service, or else `Unknown`.
+pub fn get_status_returns_the_last_status_set(property: &mut PropertyRunner<Script>) -> Verdict {
+    let scripts = vec(any_set_or_get(), 2..20).prop_map(|calls| vec![health(calls)]);
+    property.cases(48).forall(scripts, reports_health)
+}
+
+/// R8: each watcher receives its service's changes in order.
+pub fn health_watchers_receive_changes_in_order(property: &mut PropertyRunner<Script>) -> Verdict {
+    let call = prop_oneof![
+        6 => any_set_or_get(),
+        2 => any_name().prop_map(Watch),
+        2 => any_name().prop_map(WatchAndDrop),
+    ];
+    let scripts = vec(call, 8..24).prop_map(|calls| vec![health(calls)]);
+    property.cases(128).forall(scripts, reports_health)
+}
+
+/// R8: after two concurrent calls of `set_status`, a watcher's last status is the current status.
+pub fn concurrent_health_changes_arrive_in_order(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.races(vec![vec![race_health(Schedule::default())]], |case| {
+        if let Some((at, _, Response::race_health(raced))) = case.steps().next() {
+            ensure!(raced.results[0], Violation::wrong_value(at, true, false));
+        }
+        Ok(())
+    })
 }
 
 /// Requires that each `Get` gives the last status set, and each `Watch` the later changes.

@@ -1,6 +1,6 @@
 //! Checks of `call_with_retry`.
 
-use ex08_protocol::Code::{DeadlineExceeded, NotFound, ResourceExhausted, Unavailable};
+use ex08_protocol::Code::{DeadlineExceeded, NoResponse, NotFound, ResourceExhausted, Unavailable};
 use ex08_protocol::{CODES, Code, Outcome, Policy, Response, Script, Step, steps::*};
 use judge::{Case, Progress, PropertyRunner, Verdict, Violation, ensure};
 use proptest::sample::{select, subsequence};
@@ -24,38 +24,51 @@ fn policy(max_retries: u32, retryable_codes: &[Code]) -> Policy {
     }
 }
 
-/// Returns a call whose first `failures` attempts are `Unavailable`, which is retryable.
-fn outage(max_retries: u32, failures: usize) -> Step {
-    retry(policy(max_retries, &[Unavailable]), vec![Unavailable; failures])
+/// Generates a call with any policy, whose first attempts fail.
+fn any_call() -> impl Strategy<Value = Vec<Step>> {
+    let usual_codes = vec![Unavailable, DeadlineExceeded, ResourceExhausted, NotFound];
+    let failure = prop_oneof![3 => select(usual_codes.clone()), 1 => select(CODES[1..].to_vec())];
+
+    let arguments = (0..5_u32, subsequence(usual_codes, 0..=4), vec(failure, 0..6));
+    arguments.prop_map(|(max_retries, retryable, failures)| vec![retry(policy(max_retries, &retryable), failures)])
 }
 
 /// R12: a call ends with its first success, with `GrpcError` for a code that is not retryable, or
 /// with `RetriesExhausted` after `max_retries` retries.
 pub fn retry_stops_at_success_fatal_code_or_max_retries(property: &mut PropertyRunner<Script>) -> Verdict {
-    let codes = vec![Unavailable, DeadlineExceeded, ResourceExhausted, NotFound];
-    let arguments = (0..5_u32, subsequence(codes.clone(), 0..=4), vec(select(codes), 0..6));
-    let generated =
-        arguments.prop_map(|(max_retries, retryable, failures)| vec![retry(policy(max_retries, &retryable), failures)]);
+    property.forall(any_call(), has_the_right_outcome)
+}
 
-    let zero_retries_is_special = outage(0, 1);
-    let one_retry_too_few = outage(2, 2);
-    let one_retry_too_many = outage(2, 3);
-    let later_success_is_repeated = outage(3, 1);
-    let mut fixed = vec![
-        zero_retries_is_special,
-        one_retry_too_few,
-        one_retry_too_many,
-        later_success_is_repeated,
-    ];
-    for &code in &CODES[1..] {
-        let code_is_always_retried = retry(policy(3, &[NotFound]), vec![NotFound, code]);
-        fixed.push(code_is_always_retried);
+/// R12: no attempt follows a success or a code that is not retryable, and a success is returned.
+pub fn retry_returns_the_first_final_result(property: &mut PropertyRunner<Script>) -> Verdict {
+    let mut fixed = Vec::new();
+    for &code in CODES[1..].iter().chain(&[NoResponse]) {
+        let code_is_always_retried = [vec![code], vec![NotFound, code]];
+        fixed.extend(code_is_always_retried.map(|codes| retry(policy(3, &[NotFound]), codes)));
     }
 
     property
-        .cases(52)
-        .forall(generated, has_the_right_outcome)
-        .and_then(|| property.every(each_alone(fixed), has_the_right_outcome))
+        .forall(any_call(), stops_at_a_final_result)
+        .and_then(|| property.every(each_alone(fixed), stops_at_a_final_result))
+}
+
+fn stops_at_a_final_result(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let Some((at, Step::retry { policy, codes }, Response::retry(calls))) = case.steps().next() else {
+        return Ok(());
+    };
+
+    let retryable_failures = codes.iter().take_while(|code| policy.retryable_codes.contains(code));
+    let final_attempt = retryable_failures.count() + 1;
+    for call in calls {
+        let has_lost_response = call.attempts > codes.len() && call.outcome != Outcome::Success;
+        let expected = format!("the call ends with the result of attempt {final_attempt}, or earlier");
+        let actual = format!("{:?} after attempt {}", call.outcome, call.attempts);
+        ensure!(
+            call.attempts <= final_attempt && !has_lost_response,
+            Violation::new(at, expected, actual)
+        );
+    }
+    Ok(())
 }
 
 /// Returns the number of attempts of a call that fails with `codes`, and the outcomes that describe
@@ -116,10 +129,8 @@ pub fn retry_backoff_grows_up_to_max_backoff(property: &mut PropertyRunner<Scrip
 
     let is_retried =
         |response: &Response| matches!(response, Response::retry(calls) if calls.iter().any(|call| call.attempts > 1));
-    property.require_progress(
-        verdict,
-        Progress::new(&[outage(3, 1)], "no call is retried", is_retried),
-    )
+    let outage = [retry(policy(3, &[Unavailable]), vec![Unavailable])];
+    property.require_progress(verdict, Progress::new(&outage, "no call is retried", is_retried))
 }
 
 fn waits_as_configured(case: &Case<'_, Script>) -> Result<(), Violation> {

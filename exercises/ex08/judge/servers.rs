@@ -1,13 +1,23 @@
 //! Checks of a server's auxiliary services, limits and shutdown.
 
-use ex08_protocol::{Script, steps::*};
-use judge::{PropertyRunner, Verdict, matches_reference, shrink};
+use ex08_protocol::Extra::{Health, Reflection};
+use ex08_protocol::{Response, SHUTDOWN_ITEMS, Script, steps::*};
+use judge::{PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
 
 use crate::judge::each_alone;
+use crate::judge::generators::titles;
 
-/// R9: health and reflection are served if they are enabled, and not otherwise.
-pub fn health_and_reflection_are_served_only_if_enabled(property: &mut PropertyRunner<Script>) -> Verdict {
-    let steps = [extras(true, false), extras(false, true), extras(true, true)];
+/// R9: health checks are served if they are enabled, and not otherwise.
+pub fn health_is_served_only_if_enabled(property: &mut PropertyRunner<Script>) -> Verdict {
+    let settings = [vec![], vec![Health], vec![Reflection], vec![Health, Reflection]];
+    let steps = settings.map(|enabled| extras(Health, enabled));
+    property.every(each_alone(steps), matches_reference)
+}
+
+/// R9: reflection is served if it is enabled, and not otherwise.
+pub fn reflection_is_served_only_if_enabled(property: &mut PropertyRunner<Script>) -> Verdict {
+    let settings = [vec![], vec![Health], vec![Reflection], vec![Health, Reflection]];
+    let steps = settings.map(|enabled| extras(Reflection, enabled));
     property.every(each_alone(steps), matches_reference)
 }
 
@@ -34,4 +44,19 @@ pub fn connections_are_limited(property: &mut PropertyRunner<Script>) -> Verdict
 /// R11: a shutdown finishes the calls in progress, and then `serve_with_shutdown` returns `Ok`.
 pub fn a_shutdown_waits_for_running_calls(property: &mut PropertyRunner<Script>) -> Verdict {
     property.every(shrink::never([[shutdown()]]), matches_reference)
+}
+
+/// R11: if the server supports imports, an import in progress ends before `serve_with_shutdown`
+/// returns, and loses no task.
+pub fn shutdown_loses_no_running_call(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.every(shrink::never([[import(titles(2)), shutdown()]]), |case| {
+        let responses = Vec::from_iter(case.steps().map(|(_, _, response)| response));
+        if let [Response::import(Ok(_)), Response::shutdown(shutdown)] = responses[..] {
+            ensure!(
+                !shutdown.returned_early && shutdown.items_served == Ok(SHUTDOWN_ITEMS),
+                Violation::new(1, "the whole import is served first", format!("{shutdown:?}"))
+            );
+        }
+        Ok(())
+    })
 }

@@ -15,14 +15,15 @@ pub fn created_tasks_can_be_read(property: &mut PropertyRunner<Script>) -> Verdi
     property.cases(4).forall(scripts, matches_reference)
 }
 
-/// R1: an unknown ID gives `NOT_FOUND`, in each method that takes an ID.
+/// R1: `GetTask` gives `NOT_FOUND` for an unknown ID.
 pub fn unknown_id_returns_not_found(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = vec![
-        task("a"),
-        get(UNKNOWN_TASK),
-        update(vec![(UNKNOWN_TASK, InProgress)]),
-        watch(W0, UNKNOWN_TASK),
-    ];
+    let script = vec![task("a"), get(UNKNOWN_TASK)];
+    property.every(shrink::by_steps([script]), matches_reference)
+}
+
+/// R1: `StreamUpdates` and `WatchTask` give `NOT_FOUND` for an unknown ID.
+pub fn streams_of_an_unknown_id_return_not_found(property: &mut PropertyRunner<Script>) -> Verdict {
+    let script = vec![task("a"), update(vec![(UNKNOWN_TASK, Failed)]), watch(W0, UNKNOWN_TASK)];
     property.every(shrink::by_steps([script]), matches_reference)
 }
 

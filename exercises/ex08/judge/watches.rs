@@ -52,7 +52,7 @@ pub fn watch_skips_no_change(property: &mut PropertyRunner<Script>) -> Verdict {
 
     property
         .every(shrink::if_short(of_one_task), skips_no_change)
-        .and_then(|| property.every_unless_panic(unusual_tasks, skips_no_change))
+        .and_then(|| property.every(shrink::never(unusual_tasks), skips_no_change))
         .and_then(|| check_generated_watches(property))
         .and_then(|| property.burst(&[lag(LONG_LAG)], skips_no_change))
 }
@@ -92,20 +92,9 @@ fn check_generated_watches(property: &mut PropertyRunner<Script>) -> Verdict {
     ending.extend((0..=last_watcher).map(events_until_final));
     ending.extend([get(T0), get(T1)]);
 
-    // A panic on a call for a finished task, or for a watcher that has left, loses no change.
-    let unusual_calls = [
-        task("a"),
-        watch(W0, T0),
-        unwatch(W0),
-        update_at_once(vec![(T0, Completed), (T0, Completed)]),
-        watch(W1, T0),
-        update_at_once(vec![(T0, Pending)]),
-    ];
-    property.tolerating_panics(&[unusual_calls], |property| {
-        property.cases(8).forall(with_suffix(histories, &ending), |case| {
-            skips_no_change(case)?;
-            keeps_tasks(case)
-        })
+    property.cases(8).forall(with_suffix(histories, &ending), |case| {
+        skips_no_change(case)?;
+        keeps_tasks(case)
     })
 }
 
