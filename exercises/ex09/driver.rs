@@ -183,7 +183,7 @@ impl Registry for Driver {
     }
 
     fn current_revision(&mut self) -> Moment {
-        revisions::current_revision(self)
+        self.handles.moment(self.wait(self.registry.current_revision()))
     }
 
     fn revisions(&mut self) -> Vec<u64> {
@@ -200,18 +200,6 @@ impl Registry for Driver {
 
     fn modified(&mut self, key: String) -> Result<Moment, ErrorKind> {
         keys::modified(self, &key)
-    }
-
-    fn change_then_read_past(&mut self, key: String, delete: bool) -> Result<Vec<String>, ErrorKind> {
-        transactions::change_then_read_past(self, key, delete)
-    }
-
-    fn get_at(&mut self, key: String, moment: Moment) -> Result<Vec<u8>, ErrorKind> {
-        revisions::get_at(self, &key, moment)
-    }
-
-    fn list_at(&mut self, prefix: String, moment: Moment) -> Vec<(String, Vec<u8>)> {
-        prefixes::list_at(self, &prefix, moment)
     }
 
     fn read_at(&mut self, key: String, prefix: bool, moment: Moment) -> Option<Vec<(String, Vec<u8>)>> {
@@ -286,10 +274,6 @@ impl Registry for Driver {
         watches::watch(self, slot, KeyRange::key(&key), self.handles.revision(moment))
     }
 
-    fn watch_prefix_from(&mut self, slot: Slot, prefix: String, moment: Moment) -> Result<(), ErrorKind> {
-        watches::watch(self, slot, KeyRange::prefix(&prefix), self.handles.revision(moment))
-    }
-
     fn watch_prefix(&mut self, slot: Slot, prefix: String) -> Result<(), ErrorKind> {
         watches::watch(self, slot, KeyRange::prefix(&prefix), None)
     }
@@ -327,7 +311,7 @@ impl Registry for Driver {
     }
 
     fn abandon(&mut self, slot: Slot) {
-        watches::abandon(self, slot);
+        drop(watches::take(self, slot));
     }
 
     fn watch_in_time(&mut self, slot: Slot, key: String) -> Result<(), ErrorKind> {
@@ -420,15 +404,11 @@ impl Registry for Driver {
     }
 
     fn register(&mut self, slot: Slot, service: Service) -> bool {
-        services::register(self, slot, service)
+        services::register_with(self, slot, service, vec![services::long_ttl_check()])
     }
 
     fn deregister(&mut self, id: String, namespace: String) -> Result<(), ErrorKind> {
         services::deregister(self, &id, &namespace)
-    }
-
-    fn discover(&mut self, name: String, namespace: String) -> Vec<String> {
-        services::discover(self, &name, &namespace)
     }
 
     fn instances(&mut self, name: String, namespace: String) -> Vec<Instance> {
@@ -436,7 +416,7 @@ impl Registry for Driver {
     }
 
     fn discover_tagged(&mut self, name: String, namespace: String, tags: Vec<String>) -> Vec<String> {
-        services::discover_tagged(self, &name, &namespace, &tags)
+        services::filtered(self, &name, &namespace, &tags, None)
     }
 
     fn discover_status(&mut self, name: String, namespace: String, tags: Vec<String>, status: Status) -> StatusFilter {

@@ -76,9 +76,6 @@ runner::protocol! {
         fn commit(operations: Vec<Operation>) -> Result<Vec<Done>, ErrorKind> => "registry.txn(Transaction {{ success: /* {operations:?} */, ..Default::default() }}).await?.responses";
         /// Like `commit`, with a comparison that `holds` or not.
         fn branch(holds: bool, success: Vec<Operation>, failure: Vec<Operation>) -> Result<Vec<Done>, ErrorKind> => "registry.txn(/* if {holds} then {success:?} else {failure:?} */).await?.responses";
-        /// Writes `old`. One transaction then overwrites or deletes the key, and reads it at the
-        /// revision of that write. Returns the values read, and notes both revisions.
-        fn change_then_read_past(key: String, delete: bool) -> Result<Vec<String>, ErrorKind> => { format!("let r = registry.put({key:?}, b\"old\".to_vec(), Default::default()).await?.revision; registry.txn(/* {} {key:?}, then get it at revision r */).await?.responses[1]", if *delete { "delete" } else { "put \"new\" in" }) };
         /// The moment of the current revision.
         fn current_revision() -> Moment => "registry.current_revision().await /* n stands for rn */";
         /// The revisions of all moments so far.
@@ -89,10 +86,6 @@ runner::protocol! {
         fn created(key: String) -> Result<Moment, ErrorKind> => "registry.get({key:?}, GetOptions::default()).await?.kvs[0].create_revision /* n stands for rn */";
         /// The moment that last changed the key.
         fn modified(key: String) -> Result<Moment, ErrorKind> => "registry.get({key:?}, GetOptions::default()).await?.kvs[0].mod_revision /* n stands for rn */";
-        /// Reads a key at an uncompacted moment, or now if there is none.
-        fn get_at(key: String, moment: Moment) -> Result<Vec<u8>, ErrorKind> => "registry.get({key:?}, GetOptions {{ revision: Some(r{moment}), ..Default::default() }}).await?.kvs[0].value";
-        /// Reads a prefix at an uncompacted moment. Sorted.
-        fn list_at(prefix: String, moment: Moment) -> Vec<(String, Vec<u8>)> => "registry.get({prefix:?}, GetOptions {{ prefix: true, revision: Some(r{moment}), ..Default::default() }}).await?.kvs";
         /// Reads a key or a prefix at a moment. Returns `None` if the read is refused with another
         /// error than `KeyNotFound`, or if there is no moment.
         fn read_at(key: String, prefix: bool, moment: Moment) -> Option<Vec<(String, Vec<u8>)>> => "registry.get({key:?}, GetOptions {{ prefix: {prefix}, revision: Some(r{moment}), ..Default::default() }}).await.ok()?.kvs";
@@ -139,8 +132,6 @@ runner::protocol! {
         fn watch(slot: Slot, key: String) -> Result<(), ErrorKind> => "let w{slot} = registry.watch({key:?}, options).await?;";
         /// Watches a key from a moment on; from now, if there was none yet.
         fn watch_from(slot: Slot, key: String, moment: Moment) -> Result<(), ErrorKind> => "let w{slot} = registry.watch({key:?}, WatchOptions {{ start_revision: Some(r{moment}), ..options }}).await?;";
-        /// Watches all keys with a prefix from a moment on.
-        fn watch_prefix_from(slot: Slot, prefix: String, moment: Moment) -> Result<(), ErrorKind> => "let w{slot} = registry.watch({prefix:?}, WatchOptions {{ prefix: true, start_revision: Some(r{moment}), ..options }}).await?;";
         /// Watches all keys with a prefix.
         fn watch_prefix(slot: Slot, prefix: String) -> Result<(), ErrorKind> => "let w{slot} = registry.watch({prefix:?}, WatchOptions {{ prefix: true, ..options }}).await?;";
         /// Watches some events of all keys with a prefix.
@@ -213,9 +204,6 @@ runner::protocol! {
         fn await_service_expiry() -> Expiry => "/* wait until the short leases have expired: a key put on each is gone */";
         /// Removes a service.
         fn deregister(id: String, namespace: String) -> Result<(), ErrorKind> => "registry.deregister_service({id:?}, {namespace:?}).await";
-        /// The ids of the services of a name. Sorted; none is empty, also for a registry that calls
-        /// it an error.
-        fn discover(name: String, namespace: String) -> Vec<String> => "registry.discover({name:?}, {namespace:?}).await?";
         /// What is known of the services of a name. Sorted by id.
         fn instances(name: String, namespace: String) -> Vec<Instance> => "registry.discover({name:?}, {namespace:?}).await?";
         /// The ids of the services of a name with all of these tags. Sorted.

@@ -55,7 +55,7 @@ pub(super) fn register_with_ttl(driver: &mut Driver, slot: Slot, service: Servic
         return Lifetime::Unknown;
     };
 
-    // `lease_info` is not a core operation, but a renewal reports the duration too.
+    // A renewal reports the duration, and starts that duration at a known time.
     let renewed = Instant::now();
     let Ok(info) = driver.wait(driver.registry.lease_keepalive(id)) else {
         return Lifetime::Unknown;

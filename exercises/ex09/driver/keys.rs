@@ -13,8 +13,8 @@ pub(super) fn error_kind(error: RegistryError) -> ErrorKind {
 }
 
 /// Reads one key.
-pub(super) fn read(driver: &Driver, key: &str, options: GetOptions) -> Result<KeyValue, ErrorKind> {
-    match driver.wait(driver.registry.get(key, options)) {
+fn read(driver: &Driver, key: &str) -> Result<KeyValue, ErrorKind> {
+    match driver.wait(driver.registry.get(key, GetOptions::default())) {
         Ok(mut found) => found.kvs.pop().ok_or(ErrorKind::Other),
         Err(error) => Err(error_kind(error)),
     }
@@ -22,7 +22,7 @@ pub(super) fn read(driver: &Driver, key: &str, options: GetOptions) -> Result<Ke
 
 /// Returns whether `get` finds the key.
 pub(super) fn exists(driver: &Driver, key: &str) -> bool {
-    read(driver, key, GetOptions::default()).is_ok()
+    read(driver, key).is_ok()
 }
 
 /// Returns the keys and values of `kvs`, sorted.
@@ -59,7 +59,7 @@ pub(super) fn put_if_changed(driver: &Driver, key: &str, value: Vec<u8>) -> bool
 }
 
 pub(super) fn get(driver: &Driver, key: &str) -> Result<Vec<u8>, ErrorKind> {
-    Ok(read(driver, key, GetOptions::default())?.value)
+    Ok(read(driver, key)?.value)
 }
 
 /// Deletes a key or a prefix. Returns the number of deleted keys, or 0 on an error.
@@ -78,24 +78,24 @@ pub(super) fn delete_with_prev_kvs(driver: &Driver, prefix: &str) -> Vec<Entry> 
 }
 
 pub(super) fn version(driver: &Driver, key: &str) -> Result<u64, ErrorKind> {
-    Ok(read(driver, key, GetOptions::default())?.version)
+    Ok(read(driver, key)?.version)
 }
 
 /// Returns the moment of a key's `create_revision`.
 pub(super) fn created(driver: &Driver, key: &str) -> Result<Moment, ErrorKind> {
-    let kv = read(driver, key, GetOptions::default())?;
+    let kv = read(driver, key)?;
     Ok(driver.handles.moment(kv.create_revision))
 }
 
 /// Returns the moment of a key's `mod_revision`.
 pub(super) fn modified(driver: &Driver, key: &str) -> Result<Moment, ErrorKind> {
-    let kv = read(driver, key, GetOptions::default())?;
+    let kv = read(driver, key)?;
     Ok(driver.handles.moment(kv.mod_revision))
 }
 
 /// Returns the slot of a key's lease.
 pub(super) fn lease(driver: &Driver, key: &str) -> Result<Option<Slot>, ErrorKind> {
-    let lease = read(driver, key, GetOptions::default())?.lease;
+    let lease = read(driver, key)?.lease;
     Ok(lease.map(|lease| driver.handles.slot(lease)))
 }
 

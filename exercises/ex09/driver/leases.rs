@@ -2,8 +2,8 @@
 
 use std::time::{Duration, Instant};
 
-use ex09::{PutOptions, RegistryConfig, RegistryError};
-use ex09_protocol::{ErrorKind, Slot, sort_names};
+use ex09::{PutOptions, RegistryConfig, RegistryError, ServiceRegistry};
+use ex09_protocol::{ErrorKind, NO_LEASE, Slot, sort_names};
 
 use super::Driver;
 
@@ -22,6 +22,13 @@ pub(super) fn leased(lease: u64) -> PutOptions {
         lease: Some(lease),
         ..PutOptions::default()
     }
+}
+
+/// Returns a lease ID that was never granted.
+pub(super) fn unknown_id() -> u64 {
+    // Work without leases may ignore the ID, so the calling step must be unavailable for such work.
+    let _ = ServiceRegistry::lease_grant;
+    NO_LEASE
 }
 
 /// Requests a lease. Returns `None` if it is refused.

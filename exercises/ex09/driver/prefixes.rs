@@ -2,7 +2,7 @@
 
 use super::{Driver, keys};
 use ex09::{GetOptions, KeyValue, SortOrder};
-use ex09_protocol::{Moment, Order};
+use ex09_protocol::Order;
 
 /// Returns the entries in the submission's order, or none on an error.
 pub(super) fn read_entries(driver: &Driver, prefix: &str, options: GetOptions) -> Vec<KeyValue> {
@@ -29,14 +29,6 @@ fn sort_order(order: Order) -> SortOrder {
 
 pub(super) fn list(driver: &Driver, prefix: &str) -> Vec<(String, Vec<u8>)> {
     keys::to_pairs(read_entries(driver, prefix, prefix_options()))
-}
-
-pub(super) fn list_at(driver: &Driver, prefix: &str, moment: Moment) -> Vec<(String, Vec<u8>)> {
-    let options = GetOptions {
-        revision: driver.handles.revision(moment),
-        ..prefix_options()
-    };
-    keys::to_pairs(read_entries(driver, prefix, options))
 }
 
 pub(super) fn count(driver: &Driver, prefix: &str) -> usize {

@@ -1,9 +1,9 @@
 //! Runs two calls under a controlled schedule.
 
-use ex09::{
-    Compare, CompareTarget, GetOptions, PutOptions, RegistryError, ServiceRegistry, TxnOp, TxnOpResponse, WatchHandle,
-};
-use ex09_protocol::{Action, KeyRange, NO_LEASE, Reply, Service, Slot, Wanted, sort_names};
+use std::any::Any;
+
+use ex09::{Compare, CompareTarget, GetOptions, PutOptions, RegistryError, ServiceRegistry, TxnOp, TxnOpResponse};
+use ex09_protocol::{Action, KeyRange, Reply, Service, Slot, Wanted, sort_names};
 use runner::schedule::{Raced, Schedule};
 
 use super::comparisons::equals;
@@ -18,7 +18,7 @@ const RACED_WATCH: Slot = 1;
 pub(super) struct Arguments {
     first_revision: u64,
     last_revision: u64,
-    lease: u64,
+    lease: Option<u64>,
 }
 
 impl Arguments {
@@ -28,7 +28,7 @@ impl Arguments {
         Self {
             first_revision: revisions.first().copied().unwrap_or(0),
             last_revision: revisions.last().copied().unwrap_or(0),
-            lease: driver.handles.granted(0).unwrap_or(NO_LEASE),
+            lease: driver.handles.granted(0),
         }
     }
 }
@@ -38,8 +38,11 @@ pub(super) enum Success {
     Replied(Reply),
     /// The action wrote at this revision.
     Committed(u64),
-    Watching(WatchHandle),
+    /// Hides the type `WatchHandle`, so that the other actions compile without that type.
+    Watching(Box<dyn Any + Send>),
 }
+
+const DONE: Outcome = Ok(Success::Replied(Reply::Done));
 
 type Outcome = Result<Success, RegistryError>;
 
@@ -101,52 +104,72 @@ async fn discover(registry: &ServiceRegistry) -> Outcome {
     Ok(Success::Replied(Reply::Addresses(sort_names(addresses))))
 }
 
-/// Makes the call that `action` stands for.
+async fn put_in_transaction(registry: &ServiceRegistry, lease: u64) -> Outcome {
+    let write = put_with("/x", vec![1], leases::leased(lease));
+    write_if(registry, Vec::new(), vec![write]).await
+}
+
+async fn swap(registry: &ServiceRegistry, revision: u64, value: u8) -> Outcome {
+    let is_unchanged = equals("/x", CompareTarget::ModRevision(revision));
+    let writes = vec![put_operation("/x", vec![value]), put_operation("/y", vec![value])];
+    write_if(registry, vec![is_unchanged], writes).await
+}
+
+async fn create(registry: &ServiceRegistry, value: u8) -> Outcome {
+    let is_absent = equals("/z", CompareTarget::Version(0));
+    write_if(registry, vec![is_absent], vec![put_operation("/z", vec![value])]).await
+}
+
+async fn revoke(registry: &ServiceRegistry, lease: u64) -> Outcome {
+    registry.lease_revoke(lease).await.and(DONE)
+}
+
+async fn keep_alive(registry: &ServiceRegistry, lease: u64) -> Outcome {
+    registry.lease_keepalive(lease).await.and(DONE)
+}
+
+async fn compact(registry: &ServiceRegistry, revision: u64) -> Outcome {
+    registry.compact(revision).await.and(DONE)
+}
+
+async fn watch(registry: &ServiceRegistry, start_revision: u64) -> Outcome {
+    let options = watches::watch_options(&KeyRange::key("/x"), Some(start_revision));
+    Ok(Success::Watching(Box::new(registry.watch("/x", options).await?)))
+}
+
+async fn register(registry: &ServiceRegistry, number: u8) -> Outcome {
+    let registration = services::registration(Service::raced(number), vec![services::long_ttl_check()]);
+    registry.register_service(registration).await.and(DONE)
+}
+
+async fn deregister(registry: &ServiceRegistry) -> Outcome {
+    let Service { id, namespace, .. } = Service::raced(0);
+    registry.deregister_service(&id, &namespace).await.and(DONE)
+}
+
+/// Makes the call that `action` stands for. Each call has its own function, so that an absent method
+/// disables no other action.
 pub(super) async fn perform(registry: &ServiceRegistry, action: Action, arguments: Arguments) -> Outcome {
-    let Arguments {
-        first_revision,
-        last_revision,
-        lease,
-    } = arguments;
-    let done = Success::Replied(Reply::Done);
+    let lease = || arguments.lease.unwrap_or_else(leases::unknown_id);
 
     match action {
         Action::Put(value) => put(registry, value, PutOptions::default()).await,
-        Action::PutLeased => put(registry, 1, leases::leased(lease)).await,
+        Action::PutLeased => put(registry, 1, leases::leased(lease())).await,
         Action::Get => get(registry, KeyRange::key("/x"), None).await,
-        Action::GetPast => get(registry, KeyRange::key("/x"), Some(first_revision)).await,
+        Action::GetPast => get(registry, KeyRange::key("/x"), Some(arguments.first_revision)).await,
         Action::GetAll => get(registry, KeyRange::prefix("/"), None).await,
         Action::GetBoth => get_both(registry).await,
         Action::Delete => delete(registry, KeyRange::key("/x")).await,
         Action::DeleteAll => delete(registry, KeyRange::prefix("/")).await,
-        Action::Revoke => registry.lease_revoke(lease).await.and(Ok(done)),
-        Action::KeepAlive => registry.lease_keepalive(lease).await.and(Ok(done)),
-        Action::Compact => registry.compact(last_revision).await.and(Ok(done)),
-        Action::TxnLeased => {
-            let write = put_with("/x", vec![1], leases::leased(lease));
-            write_if(registry, Vec::new(), vec![write]).await
-        }
-        Action::Swap(value) => {
-            let is_unchanged = equals("/x", CompareTarget::ModRevision(first_revision));
-            let writes = vec![put_operation("/x", vec![value]), put_operation("/y", vec![value])];
-            write_if(registry, vec![is_unchanged], writes).await
-        }
-        Action::Create(value) => {
-            let is_absent = equals("/z", CompareTarget::Version(0));
-            write_if(registry, vec![is_absent], vec![put_operation("/z", vec![value])]).await
-        }
-        Action::Watch => {
-            let options = watches::watch_options(&KeyRange::key("/x"), Some(first_revision));
-            registry.watch("/x", options).await.map(Success::Watching)
-        }
-        Action::Register(number) => {
-            let registration = services::registration(Service::raced(number), vec![services::long_ttl_check()]);
-            registry.register_service(registration).await.and(Ok(done))
-        }
-        Action::Deregister => {
-            let Service { id, namespace, .. } = Service::raced(0);
-            registry.deregister_service(&id, &namespace).await.and(Ok(done))
-        }
+        Action::Revoke => revoke(registry, lease()).await,
+        Action::KeepAlive => keep_alive(registry, lease()).await,
+        Action::Compact => compact(registry, arguments.last_revision).await,
+        Action::TxnLeased => put_in_transaction(registry, lease()).await,
+        Action::Swap(value) => swap(registry, arguments.first_revision, value).await,
+        Action::Create(value) => create(registry, value).await,
+        Action::Watch => watch(registry, arguments.first_revision).await,
+        Action::Register(number) => register(registry, number).await,
+        Action::Deregister => deregister(registry).await,
         Action::Discover => discover(registry).await,
     }
 }
@@ -165,10 +188,15 @@ fn record(driver: &mut Driver, outcome: Outcome) -> Reply {
     let reply = to_reply(&outcome);
     match outcome {
         Ok(Success::Committed(revision)) => driver.handles.revisions.push(revision),
-        Ok(Success::Watching(handle)) => watches::keep(driver, RACED_WATCH, handle, KeyRange::key("/x"), Wanted::All),
+        Ok(Success::Watching(handle)) => keep_watch(driver, handle),
         Ok(Success::Replied(_)) | Err(_) => {}
     }
     reply
+}
+
+fn keep_watch(driver: &mut Driver, handle: Box<dyn Any + Send>) {
+    let handle = handle.downcast().expect("the action has returned a watch");
+    watches::keep(driver, RACED_WATCH, *handle, KeyRange::key("/x"), Wanted::All);
 }
 
 /// Runs two actions on two threads, which take turns as `schedule` says.

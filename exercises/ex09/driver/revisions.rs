@@ -3,19 +3,11 @@
 use std::sync::Arc;
 
 use ex09::{GetOptions, PutOptions, RegistryConfig, RegistryError, ServiceRegistry};
-use ex09_protocol::{Aged, Compacted, ErrorKind, InRuntime, KeyRange, Moment, run_writers};
+use ex09_protocol::{Aged, Compacted, InRuntime, KeyRange, Moment, run_writers};
 use runner::aio::BoxedSend;
 use runner::polling::{INTERVAL, give_up, max_polls};
 
 use super::{Driver, keys};
-
-/// Returns the options for reading one key at a revision, or in the present.
-fn at_revision(revision: Option<u64>) -> GetOptions {
-    GetOptions {
-        revision,
-        ..GetOptions::default()
-    }
-}
 
 /// Writes a key and returns the revision.
 fn revision_of_put(driver: &Driver, key: &str, value: u8) -> Option<u64> {
@@ -68,21 +60,13 @@ pub(super) fn erase(driver: &mut Driver, range: &KeyRange) -> usize {
     }
 }
 
-pub(super) fn current_revision(driver: &Driver) -> Moment {
-    driver.handles.moment(driver.wait(driver.registry.current_revision()))
-}
-
-pub(super) fn get_at(driver: &Driver, key: &str, moment: Moment) -> Result<Vec<u8>, ErrorKind> {
-    let options = at_revision(driver.handles.revision(moment));
-    Ok(keys::read(driver, key, options)?.value)
-}
-
 /// Reads a key or a prefix at a moment. Returns `None` if there is no such moment, or the read is
 /// refused.
 pub(super) fn read_at(driver: &Driver, key: &str, prefix: bool, moment: Moment) -> Option<Vec<(String, Vec<u8>)>> {
     let options = GetOptions {
         prefix,
-        ..at_revision(Some(driver.handles.revision(moment)?))
+        revision: Some(driver.handles.revision(moment)?),
+        ..GetOptions::default()
     };
     match driver.wait(driver.registry.get(key, options)) {
         Ok(found) => Some(keys::to_pairs(found.kvs)),
@@ -113,7 +97,8 @@ pub(super) fn compact(driver: &mut Driver, moment: Moment) -> bool {
 fn compaction_error(driver: &Driver, range: &KeyRange, revision: u64) -> Option<Compacted> {
     let options = GetOptions {
         prefix: range.is_prefix,
-        ..at_revision(Some(revision))
+        revision: Some(revision),
+        ..GetOptions::default()
     };
     match driver.wait(driver.registry.get(&range.key, options)) {
         Err(RegistryError::RevisionCompacted { requested, compact }) => Some(Compacted { requested, compact }),

@@ -30,7 +30,7 @@ pub(super) fn location_of(service: &ServiceInstance) -> String {
 }
 
 /// Returns the IDs that `discover_with_filters` finds. An error counts as an empty list.
-fn filtered(
+pub(super) fn filtered(
     driver: &Driver,
     name: &str,
     namespace: &str,
@@ -69,20 +69,12 @@ pub(super) fn register_with(driver: &mut Driver, slot: Slot, service: Service, c
     driver.handles.grant(slot, lease.ok())
 }
 
-pub(super) fn register(driver: &mut Driver, slot: Slot, service: Service) -> bool {
-    register_with(driver, slot, service, vec![long_ttl_check()])
-}
-
 pub(super) fn deregister(driver: &Driver, id: &str, namespace: &str) -> Result<(), ErrorKind> {
     match driver.wait(driver.registry.deregister_service(id, namespace)) {
         Ok(()) => Ok(()),
         Err(RegistryError::ServiceNotFound(_)) => Err(ErrorKind::ServiceNotFound),
         Err(_) => Err(ErrorKind::Other),
     }
-}
-
-pub(super) fn discover(driver: &Driver, name: &str, namespace: &str) -> Vec<String> {
-    sorted_ids(discovered(driver, name, namespace))
 }
 
 pub(super) fn instances(driver: &Driver, name: &str, namespace: &str) -> Vec<Instance> {
@@ -97,10 +89,6 @@ pub(super) fn instances(driver: &Driver, name: &str, namespace: &str) -> Vec<Ins
         });
     }
     sort_instances(instances)
-}
-
-pub(super) fn discover_tagged(driver: &Driver, name: &str, namespace: &str, tags: &[String]) -> Vec<String> {
-    filtered(driver, name, namespace, tags, None)
 }
 
 fn to_service_status(status: Status) -> ServiceStatus {

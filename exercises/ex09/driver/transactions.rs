@@ -1,7 +1,7 @@
 //! Runs transactions with lists of operations.
 
 use ex09::{Compare, GetOptions, PutOptions, SortOrder, Transaction, TxnOp, TxnOpResponse, TxnResponse};
-use ex09_protocol::{Done, ErrorKind, KeyRange, NO_LEASE, Operation, specified_operations};
+use ex09_protocol::{Done, ErrorKind, KeyRange, Operation, specified_operations};
 
 use super::prefixes::prefix_options;
 use super::{Driver, keys, leases};
@@ -56,7 +56,7 @@ fn to_branch(driver: &Driver, operations: Vec<Operation>) -> Vec<TxnOp> {
                 branch.push(get_operation(&key));
             }
             Operation::PutLeased(key, slot) => {
-                let lease = driver.handles.granted(slot).unwrap_or(NO_LEASE);
+                let lease = driver.handles.granted(slot).unwrap_or_else(leases::unknown_id);
                 branch.push(put_with(&key, vec![1], leases::leased(lease)));
             }
             Operation::Get(key) => branch.push(get_operation(&key)),
@@ -120,36 +120,4 @@ pub(super) fn commit(
         driver.handles.revisions.push(answer.revision);
     }
     Ok(results)
-}
-
-/// Writes `old` to `key`. One transaction then overwrites or deletes the key, and reads the key at
-/// the revision of `old`. Returns the values read.
-pub(super) fn change_then_read_past(driver: &mut Driver, key: String, delete: bool) -> Result<Vec<String>, ErrorKind> {
-    let written = driver.wait(driver.registry.put(&key, b"old".to_vec(), PutOptions::default()));
-    let old_revision = written.or(Err(ErrorKind::Other))?.revision;
-    driver.handles.revisions.push(old_revision);
-
-    let change = if delete {
-        delete_operation(KeyRange::key(&key))
-    } else {
-        put_operation(&key, b"new".to_vec())
-    };
-    let in_the_past = GetOptions {
-        revision: Some(old_revision),
-        ..GetOptions::default()
-    };
-    let answer = run(
-        driver,
-        transaction(Vec::new(), vec![change, get_with(&key, in_the_past)]),
-    )?;
-    driver.handles.revisions.push(answer.revision);
-
-    let Some(TxnOpResponse::Get(found)) = answer.responses.get(1) else {
-        return Err(ErrorKind::Other);
-    };
-    let mut values = Vec::new();
-    for kv in &found.kvs {
-        values.push(String::from_utf8_lossy(&kv.value).into_owned());
-    }
-    Ok(values)
 }

@@ -134,7 +134,3 @@ pub(super) fn cancel(driver: &mut Driver, slot: Slot) {
         driver.wait(async { watch.handle.into_inner().cancel() });
     }
 }
-
-pub(super) fn abandon(driver: &mut Driver, slot: Slot) {
-    drop(take(driver, slot));
-}

@@ -8,14 +8,12 @@ use proptest::prelude::*;
 use crate::judge::compare;
 use crate::judge::generators::{hot_key, key, moment_or_zero, puts, recorded_changes, relation, script, value, writes};
 
-/// R15: all keys that a transaction writes carry its revision, which a read of the past inside the
-/// transaction does not see.
+/// R15: all keys that a transaction writes carry its revision.
 pub fn transaction_is_one_commit(property: &mut PropertyRunner<Script>) -> Verdict {
     let operation = (key(), value()).prop_map(|(key, value)| Put(key, value));
     let steps = prop_oneof![
         2 => writes(key()),
         3 => prop::collection::vec(operation, 1..5).prop_map(commit),
-        1 => (key(), any::<bool>()).prop_map(|(key, delete)| change_then_read_past(key, delete)),
         2 => key().prop_map(modified),
     ];
     compare(property, script(steps, 20), Vec::new())

@@ -133,7 +133,7 @@ pub fn drain_all() -> Vec<Step> {
 
 /// Returns keys that normalisation or a computed range bound would confuse.
 pub fn related_keys() -> Vec<String> {
-    let keys = ["/a", "/A", "/a/", "/a0", "/a10", "/a9", "/aé", "/b/a", "/é"];
+    let keys = ["/a", "/A", "/a/", "/a0", "/a10", "/a9", "/aé", "/a/é", "/b/a", "/é"];
     keys.map(String::from).into()
 }
 
@@ -143,13 +143,6 @@ pub fn put_related_keys() -> Vec<Step> {
     for (value, key) in (0..).zip(related_keys()) {
         steps.push(put(key, value));
     }
-    steps
-}
-
-/// Writes each related key, then takes `step` on each.
-pub fn on_related_keys(step: fn(String) -> Step) -> Vec<Step> {
-    let mut steps = put_related_keys();
-    steps.extend(related_keys().into_iter().map(step));
     steps
 }
 

@@ -4,9 +4,9 @@ use ex09_protocol::{Probe, Script, Service, Slot, Step, steps::*};
 use judge::{Epilogue, PropertyRunner, Verdict, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 
-use crate::judge::safety::{require_progress, safe};
+use crate::judge::safety::{refusals, require_progress, safe};
 use crate::judge::service_scripts::{NAMES, NAMESPACES, register_as, service, similar_services};
-use crate::judge::{L0, L1, L2, PAUSE_MS, SHORT_MS, check};
+use crate::judge::{CASES, L0, L1, L2, PAUSE_MS, SHORT_MS};
 
 const RULE: &str = "R11: `discover` returns exactly the live services, at their current addresses.";
 
@@ -22,18 +22,21 @@ const DISCOVER_AFTER_EXPIRY: Epilogue<Step> = Epilogue {
 /// R11: `discover` returns the current address of each registered service, and no service that was
 /// replaced or deregistered, whose lease has ended, or that has another name or namespace.
 pub fn discovery_returns_exactly_the_live_services(property: &mut PropertyRunner<Script>) -> Verdict {
-    let simple = [
-        register_as(L0, "i", "a", "p"),
-        find("a"),
-        deregister("i".into(), "p".into()),
-        register_as(L1, "j", "a", "p"),
-        revoke(L1),
-        find("a"),
-    ];
+    let mut refused_calls = refusals();
+    refused_calls.push(vec![deregister("i".into(), "p".into())]);
 
-    require_progress(property, &simple, RULE)
-        .and_then(|| check(property, histories(), vec![similar_services()], safe(RULE)))
-        .and_then(|| property.every_unless_panic([probe_restores_a_service()], safe(RULE)))
+    let simple = [register_as(L0, "i", "a", "p"), find("a"), revoke(L0), find("a")];
+    require_progress(property, &simple, RULE).and_then(|| {
+        property.tolerating_panics(&refused_calls, |property| {
+            property.cases(CASES).forall(histories(), safe(RULE))
+        })
+    })
+}
+
+/// R11: `deregister_service` removes its service for good, and no service with a similar ID.
+pub fn deregister_removes_exactly_its_service(property: &mut PropertyRunner<Script>) -> Verdict {
+    require_progress(property, &similar_services(), RULE)
+        .and_then(|| property.every(shrink::never([probe_restores_a_service()]), safe(RULE)))
 }
 
 /// R11: a service disappears when the lease of its latest registration expires.

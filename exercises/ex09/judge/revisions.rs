@@ -8,11 +8,11 @@ use crate::judge::compare;
 use crate::judge::generators::{hot_key, key, moment, prefix, recorded_changes, script, writes};
 
 fn past_key_reads() -> impl Strategy<Value = Step> {
-    (hot_key(), moment()).prop_map(|(key, moment)| get_at(key, moment))
+    (hot_key(), moment()).prop_map(|(key, moment)| read_at(key, false, moment))
 }
 
 fn past_prefix_reads() -> impl Strategy<Value = Step> {
-    (prefix(), moment()).prop_map(|(prefix, moment)| list_at(prefix, moment))
+    (prefix(), moment()).prop_map(|(prefix, moment)| read_at(prefix, true, moment))
 }
 
 /// R4: reading at a revision shows keys and prefixes as they were right after that commit.

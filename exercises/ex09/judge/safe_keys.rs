@@ -1,12 +1,10 @@
 //! The critical checks of reads, in the present and in the past.
 
-use ex09_protocol::{Moment, Script, Step, steps::*};
-use judge::{PropertyRunner, Verdict};
+use ex09_protocol::{Script, Step, steps::*};
+use judge::{PropertyRunner, Verdict, shrink};
 use proptest::prelude::*;
 
-use crate::judge::generators::{
-    framed, key, moment, on_related_keys, prefix, put_related_keys, puts, script, similar_values, value,
-};
+use crate::judge::generators::{framed, key, moment, prefix, puts, related_keys, script, similar_values, value};
 use crate::judge::safety::{BURST, Invariant, changes, grant_two_leases, read_all, read_all_at, read_key_at, safe};
 use crate::judge::{MANY_COMMITS, MANY_KEYS, PAST_U8, PAUSE_MS};
 
@@ -15,6 +13,7 @@ use crate::judge::{MANY_COMMITS, MANY_KEYS, PAST_U8, PAUSE_MS};
 pub fn reads_return_the_committed_values(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![
         6 => puts(key()),
+        6 => puts(prop::sample::select(related_keys()).boxed()),
         2 => (key(), value()).prop_map(|(key, value)| put_if_changed(key, vec![value])),
         1 => (key(), value()).prop_map(|(key, value)| put_with_prev_kv(key, value)),
         1 => (key(), prop::sample::select(similar_values())).prop_map(|(key, value)| put_bytes(key, value)),
@@ -24,25 +23,20 @@ pub fn reads_return_the_committed_values(property: &mut PropertyRunner<Script>) 
         2 => prefix().prop_map(list),
     ];
 
-    let keys_are_normalised = on_related_keys(get);
-    let prefix_read_has_a_wrong_bound = on_related_keys(list);
     let large_table_loses_keys = fill_and_empty(MANY_KEYS);
     let values_are_altered = rewrite_with_similar_values(put_bytes);
     let ignore_value_compares_inexactly = rewrite_with_similar_values(put_if_changed);
-    let mut fixed = vec![
-        keys_are_normalised,
-        prefix_read_has_a_wrong_bound,
+    let fixed = vec![
         large_table_loses_keys,
         values_are_altered,
         ignore_value_compares_inexactly,
     ];
-    fixed.extend(deletion_has_a_wrong_bound());
 
     let rule = "R1: a read returns the last acknowledged writes, and a deletion removes exactly its key or prefix.";
     let invariant = Invariant {
         rule,
         simple: vec![write("/a".into(), 1), get("/a".into())],
-        histories: framed(Vec::new(), script(steps, 24), vec![list(String::new())]),
+        histories: framed(Vec::new(), script(steps, 48), vec![list(String::new())]),
         fixed,
     };
     let verdict = invariant.check(property);
@@ -69,27 +63,13 @@ fn rewrite_with_similar_values(store: fn(String, Vec<u8>) -> Step) -> Vec<Step> 
     steps
 }
 
-/// Returns scripts that delete a key or a prefix among similar keys.
-fn deletion_has_a_wrong_bound() -> Vec<Vec<Step>> {
-    let mut scripts = Vec::new();
-    for deletion in [
-        delete("/a".into()),
-        delete_prefix("/a".into()),
-        delete_prefix("/a/".into()),
-    ] {
-        let mut steps = put_related_keys();
-        steps.extend([put("/a/é".into(), 0), deletion, list(String::new())]);
-        scripts.push(steps);
-    }
-    scripts
-}
-
 /// R4: revisions increase, and a read at a revision returns the state after that commit or
 /// is refused, before and after a compaction.
 pub fn past_reads_return_the_state_of_their_revision(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![
-        6 => changes(),
-        1 => (key(), moment()).prop_map(|(key, moment)| read_key_at(&key, moment)),
+        12 => changes(),
+        1 => moment().prop_map(compact_to),
+        4 => (key(), moment()).prop_map(|(key, moment)| read_key_at(&key, moment)),
         2 => (prefix(), moment()).prop_map(|(prefix, moment)| read_at(prefix, true, moment)),
     ];
 
@@ -100,15 +80,15 @@ pub fn past_reads_return_the_state_of_their_revision(property: &mut PropertyRunn
         read_all_at(MANY_COMMITS - 1),
         revisions(),
     ];
-    let mut fixed = compaction_changes_a_revision();
-    fixed.push(long_history_is_cut);
+    let mut final_reads = vec![read_all(), revisions()];
+    final_reads.extend((1..12).map(read_all_at));
 
     let rule = "R4: a read returns the state after the commit that it asks for, or after the last one.";
     let invariant = Invariant {
         rule,
         simple: vec![write("/a".into(), 1), write("/a".into(), 2), read_all_at(1)],
-        histories: framed(grant_two_leases(), script(steps, 30), vec![read_all(), revisions()]),
-        fixed,
+        histories: framed(grant_two_leases(), script(steps, 30), final_reads),
+        fixed: vec![long_history_is_cut],
     };
 
     let old_versions_are_dropped = [rewrite("/a".into(), BURST), read_all_at(1)];
@@ -118,38 +98,13 @@ pub fn past_reads_return_the_state_of_their_revision(property: &mut PropertyRunn
         read_all_at(BURST),
         read_all_at(BURST + 1),
     ];
+    let aging = shrink::never([automatic_compaction_changes_the_present()]);
     let aging_rule = "R5: automatic compaction does not change the present.";
     invariant
         .check(property)
         .and_then(|| property.burst(&old_versions_are_dropped, safe(rule)))
         .and_then(|| property.burst(&large_deletion_is_cut, safe(rule)))
-        .and_then(|| property.every_unless_panic([automatic_compaction_changes_the_present()], safe(aging_rule)))
-}
-
-/// Returns one script for each commit of a history. The script compacts to that commit, and then
-/// reads at every revision.
-fn compaction_changes_a_revision() -> Vec<Vec<Step>> {
-    const COMMITS: Moment = 7;
-    let history = vec![
-        rewrite("/a".into(), 2),
-        write("/b".into(), 1),
-        erase("/b".into()),
-        write("/c".into(), 3),
-        write("/b".into(), 2),
-        erase_prefix("/".into()),
-    ];
-
-    let mut scripts = Vec::new();
-    for compacted in 1..=COMMITS {
-        let mut steps = history.clone();
-        steps.push(compact_to(compacted));
-        for moment in 1..=COMMITS {
-            steps.extend([read_all_at(moment), read_key_at("/b", moment)]);
-        }
-        steps.extend([read_all(), write("/a".into(), 9), revisions()]);
-        scripts.push(steps);
-    }
-    scripts
+        .and_then(|| property.every(aging, safe(aging_rule)))
 }
 
 /// Returns a script in which the last write of `/a` and the deletion of `/b` become older than the

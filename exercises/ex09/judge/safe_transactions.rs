@@ -23,7 +23,12 @@ pub fn transactions_apply_the_right_branch_or_nothing(property: &mut PropertyRun
     let part = prop_oneof![4 => change.prop_map(|step| vec![step]), 4 => comparisons(), 1 => Just(read_state())];
     let scripts = vec(part, 10..20).prop_map(|parts| parts.concat());
 
+    let past_read_sees_its_transaction = vec![
+        write("/a".into(), 1),
+        commit(vec![Put("/a".into(), 2), GetPrefixAt("/a".into(), 1)]),
+    ];
     let mut fixed = branch_is_applied_in_part();
+    fixed.push(past_read_sees_its_transaction);
     fixed.extend(similar_values().into_iter().map(values_are_not_compared_bytewise));
 
     let invariant = Invariant {

@@ -2,7 +2,7 @@
 
 use ex09_protocol::Operation::Put;
 use ex09_protocol::{Action, Event, Script, Slot, Step, Wanted, steps::*};
-use judge::{PropertyRunner, Verdict};
+use judge::{PropertyRunner, Verdict, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 use crate::judge::generators::{
@@ -44,6 +44,7 @@ pub fn watches_never_skip_or_repeat_events(property: &mut PropertyRunner<Script>
         drain(W0),
         drain(W1),
     ];
+    let with_an_ended_watch = shrink::never(ended_watch_ends_another());
     let lag_rule = "R9: a lagging watch delivers all its events or ends; it never skips one.";
     let waiting_rule = "R8: an event wakes every watch that waits for it.";
     invariant
@@ -53,7 +54,7 @@ pub fn watches_never_skip_or_repeat_events(property: &mut PropertyRunner<Script>
                 .cases(WAITING_CASES)
                 .forall(waiting_watches(), safe(waiting_rule))
         })
-        .and_then(|| property.every_unless_panic(ended_watch_ends_another(), |case| makes_progress(case, rule)))
+        .and_then(|| property.every(with_an_ended_watch, |case| makes_progress(case, rule)))
         .and_then(|| property.burst(&huge_backlog_is_cut, safe(lag_rule)))
 }
 
@@ -78,7 +79,7 @@ fn histories() -> BoxedStrategy<Vec<Step>> {
         12 => changes(),
         5 => any_watch(),
         2 => slot().prop_map(drain),
-        1 => slot().prop_map(abandon),
+        1 => prop_oneof![slot().prop_map(abandon), slot().prop_map(cancel)],
     ];
 
     let histories = (buffer, key(), script(step, 30)).prop_map(|(buffer, leased_key, middle)| {
@@ -107,7 +108,7 @@ fn waiting_watches() -> impl Strategy<Value = Vec<Step>> {
     let are_prefixes = vec(any::<bool>(), 2..=4);
 
     (are_prefixes, call_and_event).prop_map(|(are_prefixes, (call, event))| {
-        let mut steps = vec![grant(L0, ONE_HOUR), put_leased("/x".into(), 0, L0)];
+        let mut steps = vec![put("/x".into(), 0), grant(L0, ONE_HOUR), put_leased("/x".into(), 0, L0)];
         let mut slots: Vec<Slot> = Vec::new();
         for (slot, is_prefix) in (0..).zip(are_prefixes) {
             steps.push(if is_prefix {

@@ -41,13 +41,6 @@ fn registrations() -> BoxedStrategy<Step> {
     steps.boxed()
 }
 
-/// Generates the step `discovery`, for any name and namespace.
-fn discoveries(discovery: fn(String, String) -> Step) -> BoxedStrategy<Step> {
-    (name(), namespace())
-        .prop_map(move |(name, namespace)| discovery(name, namespace))
-        .boxed()
-}
-
 /// Numbers the registrations among `steps`, so that each has its own ID, address and lease slot.
 fn make_services_distinct(mut steps: Vec<Step>) -> Vec<Step> {
     let mut number = 0;
@@ -64,7 +57,8 @@ fn make_services_distinct(mut steps: Vec<Step>) -> Vec<Step> {
 
 /// R11: `discover` returns each service with its address, tags, metadata and weight.
 pub fn discover_returns_the_registered_fields(property: &mut PropertyRunner<Script>) -> Verdict {
-    let steps = prop_oneof![2 => registrations(), 1 => discoveries(instances)];
+    let discovery = (name(), namespace()).prop_map(|(name, namespace)| instances(name, namespace));
+    let steps = prop_oneof![2 => registrations(), 1 => discovery];
 
     compare(property, script(steps, 12).prop_map(make_services_distinct), Vec::new())
 }
@@ -87,7 +81,8 @@ pub fn discover_filters_by_health_status(property: &mut PropertyRunner<Script>) 
     ]);
     let filter = (name(), namespace(), tags(), status)
         .prop_map(|(name, namespace, tags, status)| discover_status(name, namespace, tags, status));
-    let steps = prop_oneof![3 => registrations(), 3 => filter, 1 => discoveries(discover)];
+    let unfiltered = (name(), namespace()).prop_map(|(name, namespace)| discover_tagged(name, namespace, Vec::new()));
+    let steps = prop_oneof![3 => registrations(), 3 => filter, 1 => unfiltered];
     let scripts = script(steps, 16).prop_map(make_services_distinct);
 
     property.cases(CASES).forall(scripts, |case| {
@@ -96,10 +91,10 @@ pub fn discover_filters_by_health_status(property: &mut PropertyRunner<Script>) 
     })
 }
 
-/// The property that `discover` finds something whenever the reference does. Without it, a registry
+/// The property that discovery finds something whenever the reference does. Without it, a registry
 /// that finds no service would pass every test of a filter.
 fn finds_some_service(case: &Case<'_, Script>) -> Result<(), Violation> {
-    let nothing = Response::discover(Vec::new());
+    let nothing = Response::discover_tagged(Vec::new());
     for ((at, _, actual), expected) in case.steps().zip(case.expected()) {
         let misses_every_service = *actual == nothing && *expected != nothing;
         ensure!(

@@ -1,11 +1,12 @@
 //! Checks of the current revision, and of the revisions that a key carries.
 
-use ex09_protocol::{Script, steps::*};
-use judge::{PropertyRunner, Verdict};
+use ex09_protocol::{Response, Script, steps::*};
+use judge::{PropertyRunner, Verdict, Violation, ensure};
 use proptest::{collection::vec, prelude::*};
+use runner::Protocol;
 
-use crate::judge::compare;
 use crate::judge::generators::{key, recorded_changes, script, value, writes};
+use crate::judge::{CASES, compare};
 
 /// R2: the current revision is that of the last commit; a read creates no revision.
 pub fn the_current_revision_is_the_last_commit(property: &mut PropertyRunner<Script>) -> Verdict {
@@ -26,5 +27,15 @@ pub fn the_current_revision_is_the_last_commit(property: &mut PropertyRunner<Scr
 pub fn key_records_its_create_and_mod_revision(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![2 => recorded_changes(key()), 1 => key().prop_map(created), 1 => key().prop_map(modified)];
 
-    compare(property, script(steps, 24), Vec::new())
+    property.cases(CASES).forall(script(steps, 24), |case| {
+        for ((at, _, actual), expected) in case.steps().zip(case.expected()) {
+            if let Response::created(Ok(due)) | Response::modified(Ok(due)) = expected {
+                ensure!(
+                    actual == expected,
+                    Violation::new(at, format!("Ok({due})"), Script::show(actual))
+                );
+            }
+        }
+        Ok(())
+    })
 }

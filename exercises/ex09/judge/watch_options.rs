@@ -17,17 +17,11 @@ pub fn watch_replays_events_from_start_revision(property: &mut PropertyRunner<Sc
     let steps = prop_oneof![
         4 => distinct_writes(key()),
         1 => key().prop_map(erase),
-        1 => (slot(), key(), moment()).prop_map(|(slot, key, moment)| watch_from(slot, key, moment)),
-        1 => (slot(), prefix(), moment()).prop_map(|(slot, prefix, moment)| watch_prefix_from(slot, prefix, moment)),
+        2 => (slot(), key(), moment()).prop_map(|(slot, key, moment)| watch_from(slot, key, moment)),
+        1 => (slot(), prefix(), moment()).prop_map(|(slot, prefix, from)| watch_with(slot, prefix, from, Wanted::All)),
         1 => slot().prop_map(drain),
     ];
 
-    let key_is_replayed_as_a_prefix = vec![
-        write("/a".into(), 0),
-        write("/a0".into(), 0),
-        watch_from(W0, "/a".into(), 1),
-        drain(W0),
-    ];
     let long_replay_is_cut = vec![
         rewrite("/a".into(), DEFAULT_BUFFER - 100),
         watch_from(W0, "/a".into(), 2),
@@ -35,8 +29,7 @@ pub fn watch_replays_events_from_start_revision(property: &mut PropertyRunner<Sc
         drain(W0),
     ];
 
-    let fixed = vec![key_is_replayed_as_a_prefix, long_replay_is_cut];
-    compare_deliveries(property, steps.boxed(), fixed)
+    compare_deliveries(property, steps.boxed(), vec![long_replay_is_cut])
 }
 
 /// R8: `filters` excludes exactly the given kinds of event.

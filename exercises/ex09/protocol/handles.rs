@@ -124,7 +124,7 @@ impl Handles {
     /// Puts `lease` into a slot, unless it is `None`. Returns whether there was a lease.
     pub fn grant(&mut self, slot: Slot, lease: Option<u64>) -> bool {
         let Some(lease) = lease else { return false };
-        self.forget(slot);
+        self.leases.retain(|(other, _)| *other != slot);
         self.leases.push((slot, lease));
         true
     }
@@ -133,11 +133,6 @@ impl Handles {
     pub fn granted(&self, slot: Slot) -> Option<u64> {
         let found = self.leases.iter().find(|(other, _)| *other == slot);
         found.map(|(_, lease)| *lease)
-    }
-
-    /// Empties a slot.
-    fn forget(&mut self, slot: Slot) {
-        self.leases.retain(|(other, _)| *other != slot);
     }
 
     /// Returns the slot of a lease ID, or `Slot::MAX` for an unknown ID.

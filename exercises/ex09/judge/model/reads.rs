@@ -64,7 +64,7 @@ impl Model {
 
     /// Returns the values of the keys in `range` at a moment, if they are known. The statement
     /// leaves a read of exactly the compacted revision open.
-    fn past(&self, range: &KeyRange, moment: Moment) -> Option<Values> {
+    pub(super) fn past(&self, range: &KeyRange, moment: Moment) -> Option<Values> {
         let commits = self.recorded(moment)?.commits;
         if self.compacted == Some(commits) || self.is_log_uncertain {
             return None;

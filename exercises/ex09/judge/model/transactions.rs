@@ -50,6 +50,9 @@ impl Model {
                 Operation::PutLeased(key, slot) => self.put_leased(&key, 1, slot)?,
                 Operation::Get(key) => reads.push(Some(self.present(&KeyRange::key(&key)))),
                 Operation::GetPrefix(prefix) => reads.push(Some(self.present(&KeyRange::prefix(&prefix)))),
+                Operation::GetPrefixAt(prefix, moment) if self.compacted.is_none() => {
+                    reads.push(self.past(&KeyRange::prefix(&prefix), moment));
+                }
                 Operation::GetPrefixAt(..) | Operation::GetAbsent => reads.push(None),
                 Operation::Delete(key) => self.delete(&KeyRange::key(&key)),
                 Operation::DeletePrefix(prefix) => self.delete(&KeyRange::prefix(&prefix)),
