@@ -2,7 +2,7 @@
 
 use ex11::{CapClassification, CapSimulator, ClientSession, ConsistencyLevel};
 use ex11::{PacelcBehavior, QuorumConfig, SessionGuarantees};
-use ex11_protocol::{Found, Guarantees, Kind, Level, Quorums, Refusal, Systems, is_side, name_of};
+use ex11_protocol::{Found, Guarantees, Kind, Level, Quorums, Refusal, Systems, bytes_of, is_side, name_of};
 use runner::aio::{Flavor, Runtime};
 use runner::trace;
 use std::time::Duration;
@@ -108,11 +108,17 @@ impl Systems for Driver {
 
     fn write(&mut self, node: u32, key: String, value: u8) -> Result<(), Refusal> {
         let system = connect(&mut self.system, self.size, node)?;
-        let answer = self.runtime.block_on(system.write(&key, vec![value]));
+        let answer = self.runtime.block_on(system.write(&key, bytes_of(value)));
         let result = answer.map(|_| ()).map_err(|_| Refusal::Refused);
 
         trace::local(name_of(node), format_args!("write {key} = {value}: {result:?}"));
         result
+    }
+
+    fn write_many(&mut self, node: u32, count: u16) {
+        for _ in 0..count {
+            let _ = self.write(node, "busy".to_owned(), 0);
+        }
     }
 
     fn read(&mut self, node: u32, key: String, level: Level) -> Found {

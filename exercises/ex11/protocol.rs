@@ -65,6 +65,14 @@ pub struct Guarantees {
     pub monotonic_writes: bool,
 }
 
+/// The `value` of a write that has no bytes.
+pub const EMPTY: u8 = u8::MAX;
+
+/// Returns the bytes that a write of `value` stores.
+pub fn bytes_of(value: u8) -> Vec<u8> {
+    if value == EMPTY { Vec::new() } else { vec![value] }
+}
+
 /// Returns the name of a node.
 pub fn name_of(node: u32) -> String {
     format!("node-{node}")
@@ -96,8 +104,10 @@ runner::protocol! {
         fn partition(nodes: Vec<u32>) => { format!("sim.create_partition(vec![{}]).await;", names(nodes)) };
         /// Heals the partition. Skipped if there is none.
         fn heal() => "sim.heal_partition().await;";
-        /// Writes a one-byte value through a node.
-        fn write(node: u32, key: String, value: u8) -> Result<(), Refusal> => "sim.connect(\"node-{node}\"); sim.write({key:?}, vec![{value}]).await";
+        /// Writes the [`bytes_of`] a value through a node.
+        fn write(node: u32, key: String, value: u8) -> Result<(), Refusal> => { format!("sim.connect(\"node-{node}\"); sim.write({key:?}, vec!{:?}).await", bytes_of(*value)) };
+        /// Writes `count` times through a node, under a key that no step reads.
+        fn write_many(node: u32, count: u16) => "sim.connect(\"node-{node}\"); for _ in 0..{count} {{ sim.write(\"busy\", vec![0]).await; }}";
         /// Reads a value through a node.
         fn read(node: u32, key: String, level: Level) -> Found => "sim.connect(\"node-{node}\"); sim.read({key:?}, ConsistencyLevel::{level:?}).await.map(|found| found.value)";
         /// Reads a key through each node, so that reads may repair the replicas, and then returns

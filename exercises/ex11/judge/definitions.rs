@@ -11,13 +11,8 @@ const SMALL_CLUSTER: u32 = 8;
 /// Up to this number of nodes, `strong` is tried for every size.
 const MEDIUM_CLUSTER: u32 = 64;
 
-/// Returns a script for each small and medium cluster, which asks for its strong quorums.
-fn strong_for_each_size() -> Vec<Vec<Step>> {
-    (1..=MEDIUM_CLUSTER).map(|n| vec![strong(n)]).collect()
-}
-
-/// R1: `is_strongly_consistent` is true exactly when `w + r > n`.
-pub fn is_strongly_consistent_when_w_plus_r_exceeds_n(property: &mut PropertyRunner<Script>) -> Verdict {
+/// Returns a script for each small cluster, which asks of all its quorums whether they overlap.
+fn all_small_quorums() -> Vec<Vec<Step>> {
     let mut scripts = Vec::new();
     for n in 1..=SMALL_CLUSTER {
         let mut all_quorums = Vec::new();
@@ -26,21 +21,19 @@ pub fn is_strongly_consistent_when_w_plus_r_exceeds_n(property: &mut PropertyRun
         }
         scripts.push(all_quorums);
     }
-    property.every(scripts, matches_reference)
+    scripts
+}
+
+/// R1: `is_strongly_consistent` is true exactly when `w + r > n`.
+pub fn is_strongly_consistent_when_w_plus_r_exceeds_n(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.every(all_small_quorums(), matches_reference)
 }
 
 /// R1: `is_strongly_consistent` is never true for quorums that can miss each other, and `strong`
 /// never returns such quorums.
 pub fn disjoint_quorums_are_never_strongly_consistent(property: &mut PropertyRunner<Script>) -> Verdict {
-    let mut small_clusters = Vec::new();
-    for n in 2..=SMALL_CLUSTER {
-        let mut disjoint_quorums = Vec::new();
-        for w in 1..n {
-            disjoint_quorums.extend((1..=n - w).map(|r| overlaps(n, w, r)));
-        }
-        small_clusters.push(disjoint_quorums);
-    }
-    small_clusters.extend(strong_for_each_size());
+    let mut small_clusters = all_small_quorums();
+    small_clusters.extend((1..=MEDIUM_CLUSTER).map(|n| vec![strong(n)]));
 
     // These quorums only touch, or miss each other by one node.
     let medium_clusters = (1..MEDIUM_CLUSTER, 1..MEDIUM_CLUSTER, 0..2_u32).prop_map(|(w, r, gap)| {

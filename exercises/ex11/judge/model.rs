@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use ex11_protocol::{Quorums, Refusal, Response, Script, Step, is_side};
+use ex11_protocol::{Quorums, Refusal, Response, Script, Step, bytes_of, is_side};
 use judge::Violation;
 use runner::Protocol;
 
@@ -28,7 +28,9 @@ pub struct Model {
     size: u32,
     /// The quorums, unless they are the submission's defaults.
     pub quorums: Option<Quorums>,
-    /// One side of the partition, if there is a partition.
+    pub is_partitioned: bool,
+    /// One side of the partition, if the sides are known. A second partition may replace the first
+    /// partition or add to it, so its sides are unknown.
     listed: Option<Vec<u32>>,
     /// The number of partitions and healings so far.
     pub period: usize,
@@ -36,19 +38,21 @@ pub struct Model {
 }
 
 impl Model {
-    pub fn is_partitioned(&self) -> bool {
+    pub fn has_known_sides(&self) -> bool {
         self.listed.is_some()
     }
 
-    pub fn are_connected(&self, a: u32, b: u32) -> bool {
+    pub fn may_be_connected(&self, a: u32, b: u32) -> bool {
         self.listed
             .as_ref()
             .is_none_or(|listed| listed.contains(&a) == listed.contains(&b))
     }
 
-    /// Returns the number of nodes on the side of `node`.
+    /// Returns the number of nodes that may be on the side of `node`.
     pub fn reachable(&self, node: u32) -> u32 {
-        (1..=self.size).filter(|other| self.are_connected(node, *other)).count() as u32
+        (1..=self.size)
+            .filter(|other| self.may_be_connected(node, *other))
+            .count() as u32
     }
 
     /// Returns the acknowledged writes of `key`, oldest first.
@@ -64,23 +68,25 @@ impl Model {
             }
             Step::simulate_plain { n, .. } => self.size = *n,
             Step::partition { nodes } if is_side(nodes, self.size) => {
-                self.listed = Some(nodes.clone());
+                self.listed = (!self.is_partitioned).then(|| nodes.clone());
+                self.is_partitioned = true;
                 self.period += 1;
             }
-            Step::heal {} if self.is_partitioned() => {
+            Step::heal {} if self.is_partitioned => {
                 self.listed = None;
+                self.is_partitioned = false;
                 self.period += 1;
             }
             Step::write { node, key, value } if *response == Response::write(Ok(())) => {
                 self.writes.push(Write {
                     key: key.clone(),
                     node: *node,
-                    value: vec![*value],
+                    value: bytes_of(*value),
                     period: self.period,
                     is_settled: false,
                 });
             }
-            Step::survey { key } if !self.is_partitioned() => {
+            Step::survey { key } if !self.is_partitioned => {
                 for write in &mut self.writes {
                     write.is_settled |= write.key == *key && write.period < self.period;
                 }

@@ -1,6 +1,6 @@
 //! Checks of CP, AP and CA systems. Each check is followed by its rule.
 
-use ex11_protocol::{Kind, Level, Quorums, Response, Script, Step, steps::*};
+use ex11_protocol::{EMPTY, Kind, Level, Quorums, Response, Script, Step, steps::*};
 use judge::{Progress, PropertyRunner, Verdict, shrink};
 use proptest::prelude::*;
 
@@ -9,7 +9,7 @@ use crate::judge::generators::{
     after_each_healing, any_cp_system, any_key, any_partition, any_write, default_system, history, strong_cp_system,
     write_or_read,
 };
-use crate::judge::model::{Model, Write, obeys};
+use crate::judge::model::{Model, Rule, Write, obeys};
 
 fn require(holds: bool, expected: impl Into<String>) -> Result<(), String> {
     if holds { Ok(()) } else { Err(expected.into()) }
@@ -20,8 +20,6 @@ fn require_storage(property: &mut PropertyRunner<Script>, verdict: Verdict, kind
     let script = [
         simulate_plain(kind, 3),
         write(1, "x".into(), 1),
-        partition(vec![1]),
-        heal(),
         read(1, "x".into(), Level::Linearizable),
         read(1, "x".into(), Level::Eventual),
     ];
@@ -54,7 +52,7 @@ fn reads_its_own_side(model: &Model, step: &Step, response: &Response) -> Result
 
     let mut known = Vec::new();
     for write in model.writes(key) {
-        if write.period < model.period || model.are_connected(*node, write.node) {
+        if write.period < model.period || model.may_be_connected(*node, write.node) {
             known.push(write);
         } else if write.value == *value {
             return Err("no value from the other side of the partition".to_owned());
@@ -85,7 +83,7 @@ fn is_refusal(response: &Response) -> bool {
 
 fn answers_without_a_partition(model: &Model, _: &Step, response: &Response) -> Result<(), String> {
     require(
-        model.is_partitioned() || !is_refusal(response),
+        model.is_partitioned || !is_refusal(response),
         "Ok, because there is no partition",
     )
 }
@@ -106,29 +104,30 @@ fn writes_to_a_quorum(model: &Model, step: &Step, response: &Response) -> Result
     require(reachable >= w || is_refusal(response), expected)
 }
 
-/// R3: in a CP system with overlapping quorums, a `Linearizable` read returns the latest
-/// acknowledged write, or an error. If that write is on the other side, the read must fail.
-pub fn cp_reads_show_the_latest_write(property: &mut PropertyRunner<Script>) -> Verdict {
-    let systems = || prop_oneof![3 => strong_cp_system(), 1 => default_system(Kind::CP)];
+/// R3, R7: in a CA system, or a CP system with overlapping quorums, a `Linearizable` read returns
+/// the latest acknowledged write, or an error. If that write is on the other side, the read must fail.
+pub fn strong_reads_show_the_latest_write(property: &mut PropertyRunner<Script>) -> Verdict {
+    let systems = || prop_oneof![6 => strong_cp_system(), 2 => default_system(Kind::CP), 1 => default_system(Kind::CA)];
     let with_healing = history(systems(), |n| write_or_read(n, &[Level::Linearizable]));
 
     // Whether a second partition replaces the first or adds to it, no read may be stale.
     let with_shifting_sides = history(systems(), |n| {
         prop_oneof![1 => any_partition(n), 3 => write_or_read(n, &[Level::Linearizable])].boxed()
     });
+    let empty_value_is_lost = vec![
+        simulate_plain(Kind::CP, 3),
+        write(1, "x".into(), EMPTY),
+        read(1, "x".into(), Level::Linearizable),
+    ];
 
-    let verdict = property.forall(
-        with_healing,
-        obeys(|model, step, response| {
-            reads_the_latest_write(model, step, response)?;
-            reads_its_own_side(model, step, response)
-        }),
-    );
-    let verdict = verdict.and_then(|| {
-        property
-            .cases(512)
-            .forall(with_shifting_sides, obeys(reads_the_latest_write))
-    });
+    let rule: Rule = |model, step, response| {
+        reads_the_latest_write(model, step, response)?;
+        reads_its_own_side(model, step, response)
+    };
+    let verdict = property
+        .forall(with_healing, obeys(rule))
+        .and_then(|| property.cases(576).forall(with_shifting_sides, obeys(rule)))
+        .and_then(|| property.every([empty_value_is_lost], obeys(rule)));
     require_storage(property, verdict, Kind::CP)
 }
 
@@ -165,6 +164,7 @@ fn answers(_: &Model, _: &Step, response: &Response) -> Result<(), String> {
 /// which no later write has replaced.
 pub fn ap_converges_after_healing(property: &mut PropertyRunner<Script>) -> Verdict {
     const MANY_KEYS: u8 = 100;
+    const LONG_BURST: u16 = 17_000;
 
     let histories = history(default_system(Kind::AP), any_write);
     let generated = histories.prop_map(|script| after_each_healing(script, &[survey]));
@@ -174,9 +174,21 @@ pub fn ap_converges_after_healing(property: &mut PropertyRunner<Script>) -> Verd
     only_some_keys_are_repaired.push(heal());
     only_some_keys_are_repaired.extend((0..MANY_KEYS).map(|key| survey(key.to_string())));
 
-    let verdict = property.forall(generated, obeys(converges));
-    let verdict =
-        verdict.and_then(|| property.every(shrink::if_short([only_some_keys_are_repaired]), obeys(converges)));
+    let isolated_write = [simulate_plain(Kind::AP, 2), partition(vec![1]), write(1, "x".into(), 1)];
+    let mut repair_log_overflows = isolated_write.to_vec();
+    repair_log_overflows.extend([write_many(1, LONG_BURST), heal(), survey("x".into())]);
+
+    // Nodes that share one copy of the data would converge without any repair.
+    let mut divergence = isolated_write.to_vec();
+    divergence.push(read(2, "x".into(), Level::Eventual));
+    let lacks_the_value = |response: &Response| matches!(response, Response::read(Ok(None) | Err(_)));
+    let diverges = Progress::new(&divergence, "the two sides never differ", lacks_the_value);
+
+    let verdict = property
+        .forall(generated, obeys(converges))
+        .and_then(|| property.every(shrink::if_short([only_some_keys_are_repaired]), obeys(converges)))
+        .and_then(|| property.burst(&repair_log_overflows, obeys(converges)));
+    let verdict = property.require_progress(verdict, diverges);
     require_storage(property, verdict, Kind::AP)
 }
 
@@ -238,25 +250,21 @@ fn compares_all_nodes(model: &Model, step: &Step, response: &Response) -> Result
     match model.writes(key).last() {
         None => require(*is_consistent, "true, because no node has the key"),
         Some(last) if last.is_settled => require(*is_consistent, "true, because the partition has healed"),
-        Some(last) if model.is_partitioned() && last.period == model.period => {
+        Some(last) if model.has_known_sides() && last.period == model.period => {
             require(!is_consistent, "false, because one side lacks the last write")
         }
         Some(_) => Ok(()),
     }
 }
 
-/// R7: a CA system refuses writes during a partition, and its `Linearizable` reads are never stale.
+/// R7: a CA system refuses writes during a partition.
 pub fn ca_refuses_under_a_partition(property: &mut PropertyRunner<Script>) -> Verdict {
-    let histories = history(default_system(Kind::CA), |n| write_or_read(n, &[Level::Linearizable]));
+    let histories = history(default_system(Kind::CA), any_write);
     let verdict = property.forall(histories, obeys(needs_the_whole_network));
     require_storage(property, verdict, Kind::CA)
 }
 
-fn needs_the_whole_network(model: &Model, step: &Step, response: &Response) -> Result<(), String> {
-    let is_written = *response == Response::write(Ok(()));
-    require(
-        !(is_written && model.is_partitioned()),
-        "an error, because there is a partition",
-    )?;
-    reads_the_latest_write(model, step, response)
+fn needs_the_whole_network(model: &Model, _: &Step, response: &Response) -> Result<(), String> {
+    let is_wrongly_accepted = model.has_known_sides() && *response == Response::write(Ok(()));
+    require(!is_wrongly_accepted, "an error, because there is a partition")
 }

@@ -19,6 +19,10 @@ impl QuorumConfig {
 
     /// Creates a configuration in which reads and writes each need a majority.
     pub fn strong(n: u32) -> Self {
+        Self::majorities(n)
+    }
+
+    pub(crate) fn majorities(n: u32) -> Self {
         let majority = n / 2 + 1;
         Self {
             n,

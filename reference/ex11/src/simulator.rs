@@ -49,7 +49,7 @@ impl CapSimulator {
     /// Creates an unpartitioned system with the client connected to `node-1`.
     pub fn new(num_nodes: u32, classification: CapClassification) -> Self {
         let quorum = match classification {
-            CapClassification::CP | CapClassification::CA => QuorumConfig::strong(num_nodes),
+            CapClassification::CP | CapClassification::CA => QuorumConfig::majorities(num_nodes),
             CapClassification::AP => QuorumConfig {
                 n: num_nodes,
                 w: 1,
