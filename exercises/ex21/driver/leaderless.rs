@@ -56,20 +56,32 @@ impl Leaderless {
         self.cluster.write(key.to_owned(), value.to_string()).await.is_ok()
     }
 
+    async fn read(&self, key: u8) -> Option<String> {
+        self.cluster.read(&key.to_string()).await
+    }
+
+    async fn set_available(&self, node: usize, available: bool) {
+        if node < self.nodes.len() {
+            trace::local(node, if available { "available" } else { "unavailable" });
+            self.cluster.set_available(&node.to_string(), available).await;
+        }
+    }
+
+    async fn anti_entropy(&self) {
+        self.cluster.anti_entropy().await;
+    }
+
     /// Makes a call, and returns the value that was read or written.
     pub(super) async fn perform(&self, call: QuorumCall) -> Option<String> {
         match call {
             QuorumCall::Write(key, value) => self.write(&key.to_string(), value).await.then(|| value.to_string()),
-            QuorumCall::Read(key) => self.cluster.read(&key.to_string()).await,
+            QuorumCall::Read(key) => self.read(key).await,
             QuorumCall::SetAvailable(node, available) => {
-                if node < self.nodes.len() {
-                    trace::local(node, if available { "available" } else { "unavailable" });
-                    self.cluster.set_available(&node.to_string(), available).await;
-                }
+                self.set_available(node, available).await;
                 None
             }
             QuorumCall::AntiEntropy => {
-                self.cluster.anti_entropy().await;
+                self.anti_entropy().await;
                 None
             }
         }

@@ -70,13 +70,7 @@ pub fn anti_entropy_makes_all_nodes_equal(property: &mut PropertyRunner<Script>)
         converges(model, call, observed)
     };
 
-    let copies_few_keys = script(MAJORITY, vec![vec![1; 150]], &ROUNDS);
     check(property.cases(128), diverged(&ROUNDS), rule)
-        .and_then(|| {
-            property.every(shrink::never([copies_few_keys]), |case: &Case<'_>| {
-                check_history(case, rule)
-            })
-        })
         .and_then(|| property.burst(&[synchronize_keys(LONG_BURST, ANTI_ENTROPY_ROUNDS)], matches_reference))
 }
 

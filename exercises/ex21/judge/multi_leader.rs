@@ -9,21 +9,15 @@ use runner::schedule::Schedule;
 
 use crate::judge::{Case, LONG_BURST};
 
+/// Judges the value and the version of a resolved conflict. Returns the unmet expectation, if any.
+type Rule = fn(&Conflictable, &Conflictable, &(String, u64)) -> Option<String>;
+
 /// R7: `LastWriteWins` returns the value with the later timestamp, whatever the versions are.
 pub fn last_write_wins_returns_the_later_value(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.forall(conflicts(LastWrite), |case: &Case<'_>| {
-        for (at, step, response) in case.steps() {
-            if let (Step::resolve { left, right, .. }, Response::resolve((value, _))) = (step, response)
-                && left.ms != right.ms
-            {
-                let later = if left.ms > right.ms { left } else { right };
-                ensure!(
-                    *value == later.value.to_string(),
-                    Violation::new(at, later.value, value)
-                );
-            }
-        }
-        Ok(())
+    check_conflicts(property, LastWrite, |left, right, (value, _)| {
+        let later = if left.ms > right.ms { left } else { right };
+        let is_wrong = left.ms != right.ms && *value != later.value.to_string();
+        is_wrong.then(|| format!("the value {}", later.value))
     })
 }
 
@@ -47,30 +41,19 @@ pub fn timestamp_tie_break_ignores_argument_order(property: &mut PropertyRunner<
     })
 }
 
-/// R8: `Merge` returns the function's result, with a version greater than both.
-pub fn custom_merge_combines_value_and_version(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.forall(conflicts(Sum), |case: &Case<'_>| {
-        for (at, step, response) in case.steps() {
-            if let (
-                Step::resolve {
-                    resolver: Sum,
-                    left,
-                    right,
-                },
-                Response::resolve((value, version)),
-            ) = (step, response)
-                && left.value != right.value
-            {
-                let sum = left.value + right.value;
-                let newest = left.version.max(right.version);
-                ensure!(*value == sum.to_string(), Violation::new(at, sum, value));
-                ensure!(
-                    *version > newest,
-                    Violation::new(at, format!("a version above {newest}"), version)
-                );
-            }
-        }
-        Ok(())
+/// R8: `Merge` returns the function's result.
+pub fn custom_merge_combines_both_values(property: &mut PropertyRunner<Script>) -> Verdict {
+    check_conflicts(property, Sum, |left, right, (value, _)| {
+        let sum = left.value + right.value;
+        (*value != sum.to_string()).then(|| format!("the value {sum}"))
+    })
+}
+
+/// R8: `Merge` returns a version greater than both.
+pub fn custom_merge_increases_the_version(property: &mut PropertyRunner<Script>) -> Verdict {
+    check_conflicts(property, Sum, |left, right, (_, version)| {
+        let newest = left.version.max(right.version);
+        (*version <= newest).then(|| format!("a version above {newest}"))
     })
 }
 
@@ -102,6 +85,22 @@ fn keeps_the_racing_write(case: &Case<'_>) -> Result<(), Violation> {
         );
     }
     Ok(())
+}
+
+/// Checks `rule` on conflicts between different values.
+fn check_conflicts(property: &mut PropertyRunner<Script>, tested: Resolver, rule: Rule) -> Verdict {
+    property.forall(conflicts(tested), |case: &Case<'_>| {
+        for (at, step, response) in case.steps() {
+            if let (Step::resolve { resolver, left, right }, Response::resolve(resolved)) = (step, response)
+                && *resolver == tested
+                && left.value != right.value
+                && let Some(expected) = rule(left, right, resolved)
+            {
+                return Err(Violation::new(at, expected, format!("{resolved:?}")));
+            }
+        }
+        Ok(())
+    })
 }
 
 /// Generates a conflict between two leaders.
