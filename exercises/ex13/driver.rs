@@ -29,7 +29,7 @@ use runner::aio::{Call, Flavor, Runtime};
 use runner::schedule::{Raced, Schedule};
 use runner::trace;
 
-use replies::traced;
+use replies::{set_request, traced, write_once};
 
 /// The time limit of an operation: about twenty election timeouts.
 const TIMEOUT: Duration = Duration::from_secs(6);
@@ -45,6 +45,7 @@ pub struct Driver {
     storage: MemStorage,
     positions: LogPositions,
     machines: machines::Machines,
+    snapshot_interval: u8,
     cluster: Option<cluster::Cluster>,
     // Declared last because the other fields may need it while they are dropped.
     runtime: Runtime,
@@ -56,6 +57,7 @@ impl Default for Driver {
             storage: MemStorage::new(),
             positions: LogPositions::default(),
             machines: machines::Machines::default(),
+            snapshot_interval: NO_SNAPSHOTS,
             cluster: None,
             runtime: Runtime::new(Flavor::Paused),
         }
@@ -66,7 +68,7 @@ impl Driver {
     /// Runs `step` on the script's cluster. Starts a cluster first if there is none.
     fn in_cluster<T>(&mut self, step: impl AsyncFnOnce(&mut cluster::Cluster) -> T) -> T {
         if self.cluster.is_none() {
-            self.start_cluster(DEFAULT_SIZE, NO_SNAPSHOTS);
+            self.start_cluster(DEFAULT_SIZE);
         }
         let cluster = self.cluster.as_mut().expect("a cluster was started");
         self.runtime.block_on(step(cluster))
@@ -126,6 +128,10 @@ impl Node for Driver {
         self.runtime.block_on(self.machines.install_snapshot(machine, snapshot))
     }
 
+    fn purge_installed(&mut self, machine: Slot) {
+        self.runtime.block_on(self.machines.purge_installed(machine));
+    }
+
     fn install_during_build(&mut self, machine: Slot, snapshot: Slot) -> bool {
         self.runtime
             .block_on(self.machines.install_during_build(machine, snapshot))
@@ -139,9 +145,13 @@ impl Node for Driver {
         self.runtime.block_on(self.machines.reopen(machine))
     }
 
-    fn start_cluster(&mut self, size: u8, snapshot_interval: u8) {
+    fn set_snapshot_policy(&mut self, interval: u8) {
+        self.snapshot_interval = interval;
+    }
+
+    fn start_cluster(&mut self, size: u8) {
         self.cluster = None;
-        let starting = cluster::Cluster::start_cluster(size, snapshot_interval);
+        let starting = cluster::Cluster::start_cluster(size, self.snapshot_interval);
         self.cluster = Some(self.runtime.block_on(starting));
     }
 
@@ -149,7 +159,7 @@ impl Node for Driver {
         self.runtime.block_on(async {
             let node = replies::set_up("new", RaftNode::new(id.into(), Config::default())).await;
             tokio::time::sleep(Duration::from_millis(500 + u64::from(extra_ms))).await;
-            node.is_leader()
+            write_once(&node, set_request("a", vec![1]), None).await.is_success()
         })
     }
 

@@ -365,6 +365,8 @@ runner::protocol! {
         fn build_snapshot(machine: Slot, snapshot: Slot) -> AppliedState => "let s{snapshot} = m{machine}.get_snapshot_builder().await.build_snapshot().await;";
         /// Installs a snapshot that was built before, unless the machine is further.
         fn install_snapshot(machine: Slot, snapshot: Slot) -> bool => "m{machine}.install_snapshot(&s{snapshot}.meta, copy(&s{snapshot})).await";
+        /// Purges the entries of a snapshot that the machine has just installed, as openraft does.
+        fn purge_installed(machine: Slot) => "storage_of_m{machine}.purge(/* up to the installed snapshot */).await;";
         /// Like `install_snapshot`, but a build that began before the installation ends after it.
         fn install_during_build(machine: Slot, snapshot: Slot) -> bool => "let mut builder = m{machine}.get_snapshot_builder().await; m{machine}.install_snapshot(&s{snapshot}.meta, copy(&s{snapshot})).await; builder.build_snapshot().await";
         /// Begins to receive a snapshot that never arrives.
@@ -372,11 +374,13 @@ runner::protocol! {
         /// Opens a machine again on its storage, and applies the entries that the machine lacks.
         fn reopen(machine: Slot) -> AppliedState => "m{machine} = KvStateMachine::open(&storage_of_m{machine}).await; m{machine}.apply(later entries)";
 
-        /// Starts a cluster of nodes 1 to `size`. Each node takes a snapshot every
-        /// `snapshot_interval` entries, unless that is [`NO_SNAPSHOTS`].
-        fn start_cluster(size: u8, snapshot_interval: u8) => { format!("let cluster = start_cluster(/* nodes */ 1..={size}, {}).await;", snapshot_policy(*snapshot_interval)) };
-        /// Creates a node with `new`, and returns whether the node leads after 500 ms and `extra_ms`.
-        fn lone(id: u8, extra_ms: u16) -> bool => "let node = RaftNode::new({id}, Config::default()).await?; sleep(500 ms + {extra_ms} ms); node.is_leader()";
+        /// Makes the nodes of later clusters take a snapshot every `interval` entries, unless that is
+        /// [`NO_SNAPSHOTS`]. openraft then builds and sends snapshots, and purges, in the background.
+        fn set_snapshot_policy(interval: u8) => { format!("config.snapshot_policy = {};", snapshot_policy(*interval)) };
+        /// Starts a cluster of nodes 1 to `size`. By default, the nodes take no snapshots.
+        fn start_cluster(size: u8) => "let cluster = start_cluster(/* nodes */ 1..={size}, config).await;";
+        /// Creates a node with `new`, and returns whether a write succeeds after 500 ms and `extra_ms`.
+        fn lone(id: u8, extra_ms: u16) -> bool => "let node = RaftNode::new({id}, Config::default()).await?; sleep(500 ms + {extra_ms} ms); node.client_write(set(\"a\", [1])).await.is_ok()";
 
         /// A client writes, at the leader.
         fn set(key: String, value: Vec<u8>) -> Reply => "leader.client_write(set({key:?}, {value:?})).await";

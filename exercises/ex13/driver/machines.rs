@@ -29,6 +29,8 @@ pub(super) struct Machine {
     pub(super) last_index: u64,
     /// The index of the last entry in the latest snapshot, or 0.
     pub(super) snapshot_index: u64,
+    /// The last index of an installed snapshot, until the log is purged up to there.
+    pub(super) pending_purge: Option<u64>,
 }
 
 /// A snapshot on its way to another machine.
@@ -99,6 +101,7 @@ impl Machines {
                 log: VecMap::new(),
                 last_index: 0,
                 snapshot_index: 0,
+                pending_purge: None,
             };
             self.machines.insert(slot, machine);
         }

@@ -79,10 +79,12 @@ impl Cluster {
 
     /// Returns the voters in the leader's metrics, or no voters if there is no leader.
     pub(super) async fn reported_voters(&self) -> Vec<u64> {
-        match self.settle().await {
-            Some(leader) => read_metrics(&self.nodes[&leader]).voters,
-            None => Vec::new(),
-        }
+        let Some(leader) = self.settle().await else {
+            return Vec::new();
+        };
+        let mut voters = self.nodes[&leader].metrics().membership;
+        sort(&mut voters);
+        voters
     }
 
     /// Waits for a while until every member has purged its log. Returns which members have.

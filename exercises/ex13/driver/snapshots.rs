@@ -98,15 +98,27 @@ impl Machines {
                 format_args!("m{target}"),
                 format_args!("Snapshot at {}", sent.last_index),
             );
+
+            // These entries keep the log free of gaps if `purge` is unwritten.
+            let skipped_ids = (machine.last_index + 1..=sent.last_index).map(applied_id);
+            let blank_entries = skipped_ids.map(|id| Record { id, op: Op::Blank });
+            store(&mut machine.storage, blank_entries.collect()).await;
+
             receive_and_install(&mut machine.state_machine, &sent.meta, &sent.bytes).await;
-            let last_covered = to_openraft_id(applied_id(sent.last_index));
-            let _ = RaftLogStorage::purge(&mut machine.storage, last_covered).await;
+            machine.pending_purge = Some(sent.last_index);
             machine.last_index = sent.last_index;
             machine.snapshot_index = sent.last_index;
         }
 
         self.snapshots.insert(snapshot_slot, sent);
         is_newer
+    }
+
+    pub(super) async fn purge_installed(&mut self, slot: Slot) {
+        let machine = self.get_or_open(slot).await;
+        if let Some(index) = machine.pending_purge.take() {
+            let _ = RaftLogStorage::purge(&mut machine.storage, to_openraft_id(applied_id(index))).await;
+        }
     }
 
     /// Like `install_snapshot`, but `target` begins to build a snapshot before the installation,

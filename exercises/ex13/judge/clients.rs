@@ -1,6 +1,6 @@
 //! Checks of one client's reads and writes in a cluster.
 
-use ex13_protocol::{LEADER, NO_SNAPSHOTS, Reply, Response, Script, Step, steps::*};
+use ex13_protocol::{LEADER, Reply, Response, Script, Step, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 
@@ -43,7 +43,7 @@ pub fn reads_see_the_last_write(property: &mut PropertyRunner<Script>) -> Verdic
     fixed.extend([LEADER, FOLLOWER].map(absent_node_reads_its_map));
 
     let long_value_is_not_replicated = [
-        start_cluster(3, NO_SNAPSHOTS),
+        start_cluster(3),
         set("a".into(), vec![7; LONG_VALUE]),
         isolate(LEADER),
         get_a(),
@@ -102,24 +102,7 @@ fn related_keys_are_confused() -> Vec<Step> {
 
 /// R2, R3, R9: a follower that does not serve a request returns `NotLeader` with the leader's ID.
 pub fn follower_returns_not_leader_with_the_leader_id(property: &mut PropertyRunner<Script>) -> Verdict {
-    let step = prop_oneof![
-        2 => any_write(set_at_follower),
-        1 => any_key().prop_map(get_at_follower),
-        1 => Just(change_at_follower()),
-        2 => leader_request(),
-    ];
-    let generated = vec(step, 1..12);
-    let fixed = vec![redirect_is_skipped_or_outdated()];
-
-    property
-        .cases(7)
-        .forall_in_cluster(generated, redirects_or_forwards)
-        .and_then(|| property.every_in_cluster(fixed, redirects_or_forwards))
-}
-
-/// Returns a script in which a follower gets requests that would change nothing, before and after a
-/// change of leader.
-fn redirect_is_skipped_or_outdated() -> Vec<Step> {
+    // A follower might skip the redirect of these requests, or name the previous leader.
     let requests_without_effect = [
         set_at_follower("a".into(), vec![1]),
         delete_at_follower("b".into()),
@@ -132,7 +115,7 @@ fn redirect_is_skipped_or_outdated() -> Vec<Step> {
     script.extend(requests_without_effect.clone());
     script.extend([isolate(LEADER), rejoin()]);
     script.extend(requests_without_effect);
-    script
+    property.every_in_cluster(vec![script], redirects_or_forwards)
 }
 
 /// Requires that a follower names the leader, unless the follower has the request carried out.

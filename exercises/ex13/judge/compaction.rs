@@ -43,8 +43,14 @@ fn check_all_keys_after(property: &mut PropertyRunner<Script>, histories: impl S
 /// R7: every node takes snapshots and purges its log as the configured policy says.
 pub fn log_is_compacted_by_the_snapshot_policy(property: &mut PropertyRunner<Script>) -> Verdict {
     let size_and_writes = (2..=3_u8, WRITES_FOR_PURGE..2 * WRITES_FOR_PURGE);
-    let generated =
-        size_and_writes.prop_map(|(size, writes)| vec![start_cluster(size, SNAPSHOT_INTERVAL), fill(writes), purged()]);
+    let generated = size_and_writes.prop_map(|(size, writes)| {
+        vec![
+            set_snapshot_policy(SNAPSHOT_INTERVAL),
+            start_cluster(size),
+            fill(writes),
+            purged(),
+        ]
+    });
 
     property.cases(4).forall(generated, every_node_purges)
 }
@@ -56,7 +62,7 @@ fn every_node_purges(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut has_enough_writes = false;
     for (_, step, _) in case.steps() {
         match step {
-            Step::start_cluster { snapshot_interval, .. } => takes_snapshots = *snapshot_interval == SNAPSHOT_INTERVAL,
+            Step::set_snapshot_policy { interval } => takes_snapshots = *interval == SNAPSHOT_INTERVAL,
             Step::fill { count } => has_enough_writes = *count >= WRITES_FOR_PURGE,
             _ => {}
         }
@@ -74,7 +80,7 @@ fn every_node_purges(case: &Case<'_, Script>) -> Result<(), Violation> {
 /// R7, R9: a node that joins after the log was purged receives all the data.
 pub fn new_node_catches_up_from_a_snapshot(property: &mut PropertyRunner<Script>) -> Verdict {
     let histories = (many_writes(), 2..=5_u8).prop_map(|(writes, new_node)| {
-        let mut script = vec![start_cluster(1, SNAPSHOT_INTERVAL)];
+        let mut script = vec![set_snapshot_policy(SNAPSHOT_INTERVAL), start_cluster(1)];
         script.extend(writes);
 
         // The new node joins and then becomes the only voter, so the reads show its data.
@@ -88,7 +94,7 @@ pub fn new_node_catches_up_from_a_snapshot(property: &mut PropertyRunner<Script>
 pub fn lagging_node_catches_up_from_a_snapshot(property: &mut PropertyRunner<Script>) -> Verdict {
     let choices = (many_writes(), 1..=3_u8, many_writes());
     let histories = choices.prop_map(|(earlier_writes, lagging_node, missed_writes)| {
-        let mut script = vec![start_cluster(3, SNAPSHOT_INTERVAL)];
+        let mut script = vec![set_snapshot_policy(SNAPSHOT_INTERVAL), start_cluster(3)];
         script.extend(earlier_writes);
         script.push(isolate(lagging_node));
         script.extend(missed_writes);
@@ -104,7 +110,7 @@ pub fn lagging_node_catches_up_from_a_snapshot(property: &mut PropertyRunner<Scr
 pub fn compacted_data_survives_a_cluster_restart(property: &mut PropertyRunner<Script>) -> Verdict {
     let choices = (1..=3_u8, many_writes(), vec(leader_request(), 1..4));
     let histories = choices.prop_map(|(size, writes, requests_between_restarts)| {
-        let mut script = vec![start_cluster(size, SNAPSHOT_INTERVAL)];
+        let mut script = vec![set_snapshot_policy(SNAPSHOT_INTERVAL), start_cluster(size)];
         script.extend(writes);
         script.push(reboot());
         script.extend(requests_between_restarts);

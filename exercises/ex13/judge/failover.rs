@@ -42,14 +42,15 @@ pub fn acknowledged_writes_survive_any_node_failure(property: &mut PropertyRunne
         1 => Just(rejoin()),
         1 => any_pause(),
         1 => write_at_other_node(),
-        3 => read_at_any_node(),
+        3 => prop_oneof![any_key().prop_map(get_at_follower), any_key().prop_map(get_isolated)],
     ];
     let history = ending_with(vec(step, 1..20), read_keys(get));
 
-    let scripts = (size, snapshot_interval, history).prop_map(|(size, snapshot_interval, mut script)| {
-        script.insert(0, start_cluster(size, snapshot_interval));
-        script
-    });
+    let start = (
+        snapshot_interval.prop_map(set_snapshot_policy),
+        size.prop_map(start_cluster),
+    );
+    let scripts = (start, history).prop_map(|((policy, start), history)| [vec![policy, start], history].concat());
     property.epilogue(CLUSTER_RUNS_ON);
     property.cases(8).forall_in_cluster(scripts, keeps_data)
 }
@@ -62,11 +63,6 @@ fn write_at_other_node() -> impl Strategy<Value = Step> {
         2 => any_write(set_isolated),
         1 => any_key().prop_map(delete_isolated),
     ]
-}
-
-/// Generates a read at a node whose map may be out of date.
-fn read_at_any_node() -> impl Strategy<Value = Step> {
-    prop_oneof![any_key().prop_map(get_at_follower), any_key().prop_map(get_isolated),]
 }
 
 /// R2, R8: an isolated leader acknowledges no write, and those writes never become visible.

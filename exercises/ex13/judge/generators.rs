@@ -38,7 +38,7 @@ pub fn voter_change() -> impl Strategy<Value = Step> {
 }
 
 /// Generates the payload of an entry that holds a client's request.
-pub fn request_op() -> impl Strategy<Value = Op> {
+fn request_op() -> impl Strategy<Value = Op> {
     prop_oneof![
         3 => (any_key(), any_value()).prop_map(|(key, value)| Op::Set(key, value)),
         2 => any_key().prop_map(Op::Delete),

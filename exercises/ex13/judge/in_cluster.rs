@@ -1,6 +1,6 @@
 //! Runs scripts on a cluster.
 
-use ex13_protocol::{NO_SNAPSHOTS, Script, Step, steps::*};
+use ex13_protocol::{Script, Step, steps::*};
 use judge::{Case, Epilogue, Progress, PropertyRunner, Verdict, Violation};
 use proptest::prelude::*;
 
@@ -55,11 +55,14 @@ impl InCluster for PropertyRunner<'_, Script> {
     }
 }
 
+fn starts_cluster(step: &Step) -> bool {
+    matches!(step, Step::start_cluster { .. })
+}
+
 /// Makes `script` begin with the start of a three-node cluster, unless it starts its own cluster.
 fn with_cluster(mut script: Vec<Step>) -> Vec<Step> {
-    let starts_cluster = matches!(script.first(), Some(Step::start_cluster { .. }));
-    if !starts_cluster {
-        script.insert(0, start_cluster(3, NO_SNAPSHOTS));
+    if !script.iter().any(starts_cluster) {
+        script.insert(0, start_cluster(3));
     }
     script
 }
@@ -70,10 +73,8 @@ fn check_if_started(
     case: &Case<'_, Script>,
     property: &dyn Fn(&Case<'_, Script>) -> Result<(), Violation>,
 ) -> Result<(), Violation> {
-    match case.steps().next() {
-        Some((_, Step::start_cluster { .. }, _)) => property(case),
-        _ => Ok(()),
-    }
+    let is_started = case.steps().any(|(_, step, _)| starts_cluster(step));
+    if is_started { property(case) } else { Ok(()) }
 }
 
 /// Returns the requirement that a cluster without faults serves a write and a read.

@@ -1,6 +1,6 @@
 //! Checks of membership changes.
 
-use ex13_protocol::{LEADER, NO_SNAPSHOTS, Reply, Response, Script, UNREACHABLE, steps::*};
+use ex13_protocol::{LEADER, Reply, Response, Script, UNREACHABLE, steps::*};
 use judge::{Case, Progress, PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{collection::vec, prelude::*};
 
@@ -45,7 +45,7 @@ pub fn new_voters_receive_earlier_writes(property: &mut PropertyRunner<Script>) 
     // The two nodes that are left are a majority of three voters, but not of five.
     let removed_voters_still_count = [vec![1, 2, 3], vec![3, 4, 5], vec![1, 3, 5]].map(|voters| {
         vec![
-            start_cluster(5, NO_SNAPSHOTS),
+            start_cluster(5),
             set_a(1),
             change(voters),
             isolate(LEADER),
@@ -58,7 +58,7 @@ pub fn new_voters_receive_earlier_writes(property: &mut PropertyRunner<Script>) 
         .forall_in_cluster(scripts, keeps_data)
         .and_then(|| property.every_in_cluster(removed_voters_still_count.into(), keeps_data));
 
-    let add_one_voter = [start_cluster(3, NO_SNAPSHOTS), change(vec![1, 2, 3, 4])];
+    let add_one_voter = [start_cluster(3), change(vec![1, 2, 3, 4])];
     let is_changed = |response: &Response| *response == Response::change(Reply::Ok);
     let progress = Progress::new(&add_one_voter, "no voter can be added", is_changed);
     property.require_progress(verdict, progress)
@@ -85,7 +85,7 @@ pub fn unreachable_node_does_not_become_a_voter(property: &mut PropertyRunner<Sc
     let mut promotion_does_not_wait = Vec::new();
     for cluster_size in [3, 1] {
         promotion_does_not_wait.push(vec![
-            start_cluster(cluster_size, NO_SNAPSHOTS),
+            start_cluster(cluster_size),
             set_a(1),
             add_unreachable(),
             reported_voters(),

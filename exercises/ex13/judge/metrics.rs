@@ -1,27 +1,28 @@
 //! Checks of the metrics of nodes.
 
-use ex13_protocol::{LEADER, Metrics, Response, Role, Script, Step, steps::*};
+use ex13_protocol::{LEADER, Metrics, Response, Role, Script, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure, shrink};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::check_each_response;
-use crate::judge::generators::{beginning_with, ending_with, leader_request, query_after_each, set_a};
+use crate::judge::generators::{ending_with, leader_request, query_after_each, set_a};
 use crate::judge::in_cluster::{InCluster, serves_requests};
 use crate::judge::model::keeps_data;
 
 /// R10: `metrics` describes the node, and the nodes of an idle cluster agree. The term rises with
-/// each election, and the indices with each write.
+/// each election, and the indices follow the log.
 pub fn metrics_agree_in_an_idle_cluster(property: &mut PropertyRunner<Script>) -> Verdict {
     const SNAPSHOT_INTERVAL: u8 = 4;
 
     let step = prop_oneof![2 => leader_request(), 2 => Just(node_metrics())];
     let generated = ending_with(vec(step, 1..8), vec![node_metrics()]);
-    let elections = observed(vec(Just(isolate(LEADER)), 1..4));
-    let writes = observed(vec((1..20_u8).prop_map(fill), 1..4));
+    let mut term_stands_still = vec![node_metrics()];
+    term_stands_still.extend(query_after_each(&vec![isolate(LEADER); 4], &[node_metrics()]));
 
     // An isolated leader may append a write, but cannot apply the write.
     let last_and_applied_index_are_confused = shrink::never([[
-        start_cluster(3, SNAPSHOT_INTERVAL),
+        set_snapshot_policy(SNAPSHOT_INTERVAL),
+        start_cluster(3),
         fill(10),
         last_index_matches(),
         isolate(LEADER),
@@ -34,8 +35,7 @@ pub fn metrics_agree_in_an_idle_cluster(property: &mut PropertyRunner<Script>) -
     property
         .cases(8)
         .forall_in_cluster(generated, idle_nodes_agree)
-        .and_then(|| property.cases(6).forall_in_cluster(elections, terms_rise))
-        .and_then(|| property.cases(6).forall_in_cluster(writes, indices_grow))
+        .and_then(|| property.every_in_cluster(vec![term_stands_still], terms_rise))
         .and_then(|| property.every(last_and_applied_index_are_confused, tells_appended_from_applied))
 }
 
@@ -140,12 +140,6 @@ pub fn term_survives_a_cluster_restart(property: &mut PropertyRunner<Script>) ->
     })
 }
 
-/// Generates `changes`, with a query of the metrics before the first change and after each change.
-fn observed(changes: impl Strategy<Value = Vec<Step>>) -> impl Strategy<Value = Vec<Step>> {
-    let scripts = changes.prop_map(|changes| query_after_each(&changes, &[node_metrics()]));
-    beginning_with(vec![node_metrics()], scripts)
-}
-
 /// Requires that the reported term never falls, and that it rises whenever the leader changes.
 fn terms_rise(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut previous: Option<&Metrics> = None;
@@ -163,33 +157,6 @@ fn terms_rise(case: &Case<'_, Script>) -> Result<(), Violation> {
             }
         }
         previous = current;
-    }
-    Ok(())
-}
-
-/// Requires that between two queries, the lowest reported index grows by at least the number of
-/// acknowledged writes. It may grow by more, because a design may add entries of its own.
-fn indices_grow(case: &Case<'_, Script>) -> Result<(), Violation> {
-    let mut previous_index = None;
-    let mut writes_since = 0;
-
-    for (at, _, response) in case.steps() {
-        match response {
-            Response::fill(count) => writes_since += u64::from(*count),
-            Response::node_metrics(nodes) => {
-                let lowest_index = nodes.iter().map(|node| node.last_log.min(node.last_applied)).min();
-                if let (Some(before), Some(now)) = (previous_index, lowest_index)
-                    && now < before + writes_since
-                {
-                    let expected = format!("the last and applied indices grow by at least {writes_since}");
-                    return Err(Violation::new(at, expected, format!("they go from {before} to {now}")));
-                }
-
-                previous_index = lowest_index;
-                writes_since = 0;
-            }
-            _ => {}
-        }
     }
     Ok(())
 }

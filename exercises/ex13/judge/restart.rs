@@ -53,7 +53,7 @@ pub fn restarted_leader_serves_no_stale_read(property: &mut PropertyRunner<Scrip
 /// Returns a script that writes `a` several times in a cluster that takes snapshots, restarts all
 /// nodes, and reads `a` at once.
 fn overwrite_then_restart(cluster_size: u8, writes: u8) -> Vec<Step> {
-    let mut script = vec![start_cluster(cluster_size, FREQUENT_SNAPSHOTS)];
+    let mut script = vec![set_snapshot_policy(FREQUENT_SNAPSHOTS), start_cluster(cluster_size)];
     script.extend((1..=writes).map(set_a));
     script.extend([get_after_restart("a".into()), get_a()]);
     script

@@ -36,7 +36,12 @@ fn other_machine(machine: Slot) -> Slot {
 
 /// Returns a script that runs `change`, and then sends a snapshot from [`SOURCE`] to [`TARGET`].
 fn transfer_after(change: Step) -> Vec<Step> {
-    vec![change, build_snapshot(SOURCE, BUILT), install_snapshot(TARGET, BUILT)]
+    vec![
+        change,
+        build_snapshot(SOURCE, BUILT),
+        install_snapshot(TARGET, BUILT),
+        purge_installed(TARGET),
+    ]
 }
 
 /// Transfers a snapshot after each of several changes, and runs `query` on both machines. The
@@ -68,6 +73,7 @@ fn any_transfer() -> impl Strategy<Value = Vec<Step>> {
             apply(sender, ops),
             build_snapshot(sender, BUILT),
             install_snapshot(other_machine(sender), BUILT),
+            purge_installed(other_machine(sender)),
         ]
     })
 }
@@ -77,6 +83,7 @@ fn send_stored_snapshot(sender: Slot) -> Vec<Step> {
     vec![
         fetch_snapshot(sender, FETCHED),
         install_snapshot(other_machine(sender), FETCHED),
+        purge_installed(other_machine(sender)),
     ]
 }
 
@@ -132,6 +139,7 @@ fn stored_snapshot_changes(holder: Slot) -> Vec<Step> {
         fetch_snapshot(holder, FETCHED),
         fetch_snapshot(holder, FETCHED),
         install_snapshot(THIRD_MACHINE, FETCHED),
+        purge_installed(THIRD_MACHINE),
         applied_state(THIRD_MACHINE),
     ]);
     script.extend(read_related_keys(THIRD_MACHINE));
@@ -173,6 +181,7 @@ pub fn open_resumes_from_the_last_snapshot(property: &mut PropertyRunner<Script>
         apply(SOURCE, vec![set_op("a", 1), set_op("a", 2)]),
         build_snapshot(SOURCE, BUILT),
         install_during_build(TARGET, BUILT),
+        purge_installed(TARGET),
         fetch_snapshot(TARGET, FETCHED),
         reopen(TARGET),
         value(TARGET, "a".into()),

@@ -7,7 +7,7 @@ use judge::{Case, PropertyRunner, Verdict, Violation, ensure, shrink};
 use proptest::{collection::vec, prelude::*};
 use runner::Protocol;
 
-use crate::judge::generators::{any_key, any_op, binary_value, joint, related_keys, request_op};
+use crate::judge::generators::{any_key, any_op, binary_value, joint, related_keys};
 use crate::judge::model::keeps_state;
 use crate::judge::{MANY, QUICK_CASES};
 
@@ -58,22 +58,18 @@ fn matches_except_apply(case: &Case<'_, Script>) -> Result<(), Violation> {
         let is_compared = !matches!(step, Step::apply { .. });
         if is_compared && *response != reference_responses[at] {
             let expected = Script::show(&reference_responses[at]);
-            let actual = Script::show(response);
-            return Err(Violation::wrong_value(
-                at,
-                format_args!("{expected}"),
-                format_args!("{actual}"),
-            ));
+            return Err(Violation::new(at, expected, Script::show(response)));
         }
     }
     Ok(())
 }
 
-/// R6: `Set` and `Delete` take effect in the order of the log, on the machine that applies them.
+/// R6: requests and memberships take effect in the order of the log, on the machine that applies them.
 pub fn apply_executes_entries_in_log_order(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![
-        1 => apply_batch(request_op()),
-        2 => (any_machine(), any_key()).prop_map(|(machine, key)| value(machine, key)),
+        2 => apply_batch(any_op()),
+        1 => any_machine().prop_map(applied_state),
+        3 => (any_machine(), any_key()).prop_map(|(machine, key)| value(machine, key)),
     ];
 
     let mut related_keys_are_confused = vec![write_related_keys(), apply(SOURCE, vec![Op::Delete("a".into())])];

@@ -15,14 +15,6 @@ fn any_vote(terms: impl Strategy<Value = u64>) -> impl Strategy<Value = StoredVo
     (terms, 0..4_u64, any::<bool>()).prop_map(|(term, node, committed)| StoredVote { term, node, committed })
 }
 
-fn uncommitted_vote(term: u64, node: u64) -> StoredVote {
-    StoredVote {
-        term,
-        node,
-        committed: false,
-    }
-}
-
 /// R5: the term and the candidate of the last saved vote survive changes of the log.
 pub fn saved_vote_survives_log_changes(property: &mut PropertyRunner<Script>) -> Verdict {
     let votes = vec(any_vote(1..4_u64), 1..=MAX_VOTES);
@@ -54,7 +46,10 @@ fn keeps_vote(case: &Case<'_, Script>) -> Result<(), Violation> {
         }
 
         if let (Response::read_vote(found), Some(saved)) = (response, last_saved) {
-            let without_flag = uncommitted_vote(saved.term, saved.node);
+            let without_flag = StoredVote {
+                committed: false,
+                ..saved
+            };
             ensure!(
                 *found == Some(saved) || *found == Some(without_flag),
                 Violation::new(at, format!("the last vote, {saved:?}"), format!("{found:?}"))
