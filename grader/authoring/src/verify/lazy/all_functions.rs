@@ -59,7 +59,18 @@ pub(super) async fn find(experiment: &Experiment<'_>) -> Result<Option<Findings>
     if has_separate {
         findings.fooled.clear();
     }
+    let rubric = &experiment.subject.package.rubric;
     for check in &passes {
+        let has_failed_need = || {
+            rubric
+                .needed_by(check)
+                .iter()
+                .any(|&id| !passes.contains(id))
+        };
+        if check.kind() == CheckKind::Budget && has_failed_need() {
+            continue;
+        }
+
         let seen = search.recall(check, &solution);
         let called = seen.map(|seen| seen.called.clone()).unwrap_or_default();
         let is_unobserved = has_separate || check.kind() == CheckKind::Budget;
