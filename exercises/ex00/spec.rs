@@ -178,11 +178,11 @@ fn test_conflicting_writes() {
     left.tick(&node("left"));
     let mut right = origin.clone();
     right.tick(&node("right"));
-    assert!(left.is_concurrent_with(&right));
+    right.tick(&node("right"));
+    assert_eq!(left.compare(&right), CausalOrder::Concurrent);
 
     let written = left.clone();
     left.merge(&right, &node("left"));
-    assert!(written.happened_before(&left));
-    assert!(right.happened_before(&left));
-    assert!(!left.is_concurrent_with(&right));
+    assert_eq!(written.compare(&left), CausalOrder::Before);
+    assert_eq!(right.compare(&left), CausalOrder::Before);
 }

@@ -1,4 +1,4 @@
-//! The critical checks: clocks give the true causal order, also after they are cloned or encoded.
+//! Checks that clocks give the true causal order, also after they are cloned or encoded.
 //!
 //! Counters are never read, so a clock may count differently as long as the order is right.
 
@@ -41,14 +41,14 @@ pub fn compare_follows_the_causal_history(property: &mut PropertyRunner<Script>)
         .and_then(|| property.cases(FEW_CASES).forall(growing_histories(clone_to), is_causal))
 }
 
-/// R8: of two different timestamps, `happened_before` is true exactly when a chain of events and
-/// messages leads from the first to the second.
+/// R8: `happened_before` is true exactly when a chain of events and messages leads from the first
+/// timestamp to the second.
 pub fn happened_before_follows_the_causal_history(property: &mut PropertyRunner<Script>) -> Verdict {
     check_predicate(property, happened_before)
 }
 
-/// R8: of two different timestamps, `is_concurrent_with` is true exactly when no chain of events
-/// and messages joins them.
+/// R8: `is_concurrent_with` is true exactly when two timestamps differ, and no chain of events and
+/// messages joins them.
 pub fn is_concurrent_with_follows_the_causal_history(property: &mut PropertyRunner<Script>) -> Verdict {
     check_predicate(property, is_concurrent_with)
 }
@@ -116,12 +116,7 @@ fn is_causal(case: &Case<'_, Script>) -> Result<(), Violation> {
         match (step, response) {
             (Step::compare { clock, other }, Response::compare(actual)) => {
                 let expected = model.clock_order(*clock, *other);
-                // Calling equal clocks concurrent only costs a needless merge.
-                let is_cautious = expected == Order::Equal && *actual == Order::Concurrent;
-                ensure!(
-                    *actual == expected || is_cautious,
-                    Violation::wrong_value(at, expected, actual)
-                );
+                ensure!(*actual == expected, Violation::wrong_value(at, expected, actual));
             }
             (Step::happened_before { clock, other }, Response::happened_before(actual)) => {
                 check_answer(at, model.clock_order(*clock, *other), Order::Before, *actual)?;
@@ -141,13 +136,9 @@ fn is_causal(case: &Case<'_, Script>) -> Result<(), Violation> {
     Ok(())
 }
 
-/// Checks the answer of step `at` to whether two clocks have the `asked_order`. For equal clocks,
-/// neither answer loses a write.
+/// Checks the answer of step `at` to whether two clocks have the `asked_order`.
 fn check_answer(at: usize, true_order: Order, asked_order: Order, actual: bool) -> Result<(), Violation> {
     let expected = true_order == asked_order;
-    ensure!(
-        actual == expected || true_order == Order::Equal,
-        Violation::wrong_value(at, expected, actual)
-    );
+    ensure!(actual == expected, Violation::wrong_value(at, expected, actual));
     Ok(())
 }

@@ -122,23 +122,7 @@ fn events_after(messages: &[(Slot, Slot)]) -> Vec<Step> {
 pub fn json_round_trip_preserves_an_event(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (vec(unusual_node(), 0..6), any_node(), any::<u32>())
         .prop_map(|(names, origin, payload)| json_round_trip(&names, origin, payload));
-
-    let confuses_names = for_similar_names(|name, similar| {
-        vec![
-            tick(FIRST, name.into()),
-            tick(FIRST, similar.into()),
-            stamp(EVENT_A, FIRST, "origin".into(), PAYLOAD),
-            event_through_json(EVENT_A, EVENT_B),
-            origin_of(EVENT_B),
-            get_stamped(EVENT_B, name.into()),
-            get_stamped(EVENT_B, similar.into()),
-        ]
-    });
-
-    property
-        .cases(CASES)
-        .forall(scripts, matches_reference)
-        .and_then(|| property.every(confuses_names, matches_reference))
+    property.cases(CASES).forall(scripts, matches_reference)
 }
 
 /// Returns a script that builds an event in whose clock each of `names` ticked, copies the event

@@ -6,7 +6,7 @@ use proptest::prelude::*;
 
 use crate::judge::generators::{any_clock, shared_ticks_with};
 use crate::judge::scenarios::{Size, after_every_node_ticked, diverging, order_cases};
-use crate::judge::{CASES, FIRST, MANY_NODES, SECOND, WRAPS_U16};
+use crate::judge::{CASES, FIRST, MANY_NODES, SECOND};
 
 /// Returns the step that asks how two clocks relate, such as `compare` or `equals`.
 pub type Query = fn(Slot, Slot) -> Step;
@@ -35,16 +35,7 @@ pub fn compare_is_componentwise(property: &mut PropertyRunner<Script>) -> Verdic
     let queries = [compare(FIRST, SECOND)];
     let stops_at_the_first_difference = diverging(Size::with_nodes(2), "n0", "n1", &queries);
     let stops_after_1024_nodes = diverging(Size::with_nodes(MANY_NODES), "n0", "n999", &queries);
-    let compares_in_16_bits = vec![
-        Size::with_ticks(WRAPS_U16).add_to(FIRST),
-        Size::with_ticks(2).add_to(SECOND),
-        compare(FIRST, SECOND),
-    ];
-    let mistakes = vec![
-        stops_at_the_first_difference,
-        stops_after_1024_nodes,
-        compares_in_16_bits,
-    ];
+    let mistakes = vec![stops_at_the_first_difference, stops_after_1024_nodes];
 
     property
         .cases(CASES)

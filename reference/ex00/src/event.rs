@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::{NodeId, VectorClock};
+use crate::{CausalOrder, NodeId, VectorClock};
 
 /// An event with its origin node and vector timestamp.
 #[derive(Debug, Clone, Serialize, Deserialize)]
@@ -49,7 +49,7 @@ impl<T: Clone> TimestampedEvent<T> {
     /// assert!(!second.caused(&first));
     /// ```
     pub fn caused(&self, other: &TimestampedEvent<T>) -> bool {
-        self.clock.happened_before(&other.clock)
+        self.clock.compare(&other.clock) == CausalOrder::Before
     }
 }
 
