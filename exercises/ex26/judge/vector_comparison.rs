@@ -63,10 +63,8 @@ fn follows_causality(case: &Case<'_, Script>, pairs: Pairs) -> Result<(), Violat
             for (second, &actual) in row.iter().enumerate() {
                 let expected = history.relation(first, second);
                 let is_checked = (expected == Relation::Concurrent) == (pairs == Pairs::Concurrent);
-                // Calling an event concurrent with itself orders nothing wrongly.
-                let is_harmless = expected == Relation::Equal && actual == Relation::Concurrent;
 
-                if is_checked && actual != expected && !is_harmless {
+                if is_checked && actual != expected {
                     let expected = format!("e{first}.compare(&e{second}) is {expected:?}");
                     return Err(Violation::new(at, expected, format!("{actual:?}")));
                 }
