@@ -4,6 +4,7 @@ mod slots;
 
 use std::hash::{Hash, Hasher};
 use std::mem;
+use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::thread::sleep;
 use std::time::Duration;
 
@@ -179,9 +180,12 @@ impl Registry for Driver {
         }
     }
 
-    fn set_remove_present(&mut self, slot: Slot, value: String) {
+    fn set_try_remove(&mut self, slot: Slot, value: String) {
         if self.set_contains(slot, value.clone()) {
             self.set_remove(slot, value);
+        } else {
+            // A panic on an absent value loses no insertion.
+            let _ = catch_unwind(AssertUnwindSafe(|| self.set_remove(slot, value)));
         }
     }
 
@@ -257,6 +261,33 @@ impl Registry for Driver {
             for number in 0..count {
                 counter.increment(&format!("{slot}-{number}"));
             }
+        }
+    }
+
+    fn map_insert_many(&mut self, slot: Slot, count: u32) {
+        for number in 0..count {
+            self.map_insert(slot, number.to_string(), number);
+        }
+    }
+
+    fn map_remove_many(&mut self, slot: Slot, count: u32) {
+        for number in 0..count {
+            self.map_remove(slot, number.to_string());
+        }
+    }
+
+    fn map_count(&mut self, slot: Slot, count: u32) -> usize {
+        let value_of = |number: u32| self.map_get(slot, number.to_string());
+        (0..count).filter_map(value_of).count()
+    }
+
+    fn set_merge_many(&mut self, slot: Slot, count: u32) {
+        let value = Key("t".to_owned());
+        for number in 0..count {
+            let mut peer = ORSet::new(format!("peer{number}"));
+            peer.insert(value.clone());
+            peer.remove(&value);
+            self.sets.get(slot, ORSet::new).merge(&peer);
         }
     }
 

@@ -49,9 +49,6 @@ const MANY: u32 = 1030;
 /// More entries than a buffer of 10,000 holds.
 const BURST: u32 = judge::BURST as u32;
 
-/// More operations than a byte can count.
-const PAST_8_BITS: u32 = 260;
-
 /// Gives each write of a register or a map a distinct value, so that a read identifies the write.
 fn with_distinct_values(mut script: Vec<Step>) -> Vec<Step> {
     for (step, number) in script.iter_mut().zip(1..) {

@@ -97,9 +97,9 @@ runner::protocol! {
         fn set_insert(slot: Slot, value: String) => { format!("s{slot}.insert({});", element(value)) };
         /// Removes a value. Returns whether the value was present.
         fn set_remove(slot: Slot, value: String) -> bool => { format!("s{slot}.remove(&{})", element(value)) };
-        /// Removes a value if it is present.
-        fn set_remove_present(slot: Slot, value: String) => {
-            format!("if s{slot}.contains(&{0}) {{ s{slot}.remove(&{0}); }}", element(value))
+        /// Removes a value, and ignores a panic if the value is absent.
+        fn set_try_remove(slot: Slot, value: String) => {
+            format!("s{slot}.remove(&{}); // may panic if absent", element(value))
         };
         /// Returns whether a value is present.
         fn set_contains(slot: Slot, value: String) -> bool => { format!("s{slot}.contains(&{})", element(value)) };
@@ -114,6 +114,11 @@ runner::protocol! {
         /// Copies a state.
         fn set_copy(slot: Slot, copy: Slot) => "let mut s{copy} = s{slot}.clone();";
 
+        /// Merges `count` new replicas, each of which has inserted and removed a value.
+        fn set_merge_many(slot: Slot, count: u32) => {
+            let peer = "let mut peer = ORSet::new(format!(\"peer{i}\")); peer.insert(\"t\"); peer.remove(&\"t\");";
+            format!("for i in 0..{count} {{ {peer} s{slot}.merge(&peer); }}")
+        };
         /// Inserts `count` numbered values.
         fn set_insert_many(slot: Slot, count: u32) => "for i in 0..{count} {{ s{slot}.insert(i.to_string()); }}";
         /// Removes `count` numbered values.
@@ -145,6 +150,13 @@ runner::protocol! {
         fn map_merge(slot: Slot, other: Slot) => { lines::merge('m', *slot, *other) };
         /// Copies a state.
         fn map_copy(slot: Slot, copy: Slot) => "let mut m{copy} = m{slot}.clone();";
+        /// Writes under `count` numbered keys.
+        fn map_insert_many(slot: Slot, count: u32) => "for i in 0..{count} {{ m{slot}.insert(i.to_string(), i); }}";
+        /// Removes `count` numbered keys.
+        fn map_remove_many(slot: Slot, count: u32) => "for i in 0..{count} {{ m{slot}.remove(&i.to_string()); }}";
+        /// Counts how many of `count` numbered keys have a value.
+        fn map_count(slot: Slot, count: u32) -> usize =>
+            "(0..{count}).filter_map(|i| m{slot}.get(&i.to_string())).count()";
     }
     setup = declare_variables;
 }

@@ -16,6 +16,9 @@ use crate::judge::{A, B, BURST, HISTORIES, UNMERGED};
 const OWN_ID: u8 = 0;
 const IDS: Range<u8> = 0..2;
 
+/// The amounts of critical checks. A panic on 0 loses no count.
+const AMOUNTS: Range<u64> = 1..5;
+
 const GCOUNTER: Replicas<Script> = Replicas {
     copy: gcounter_copy,
     merge: gcounter_merge,
@@ -32,9 +35,12 @@ fn amount() -> impl Strategy<Value = u64> {
     prop_oneof![6 => 0..5_u64, 1 => 0..100_000_u64]
 }
 
-/// Generates an increment by 1 of one of the `counters`.
+/// Generates an increment of one of the `counters`.
 fn increment(counters: Range<Slot>) -> impl Strategy<Value = Step> {
-    (counters, IDS).prop_map(|(slot, id)| gcounter_increment(slot, id))
+    prop_oneof![
+        3 => (counters.clone(), IDS).prop_map(|(slot, id)| gcounter_increment(slot, id)),
+        1 => (counters, IDS, AMOUNTS).prop_map(|(slot, id, amount)| gcounter_increment_by(slot, id, amount)),
+    ]
 }
 
 /// R2: `value` is the sum of all increments, and `replica_value` is the sum for one replica.
@@ -70,11 +76,13 @@ pub fn gcounter_merge_takes_the_larger_counts(property: &mut PropertyRunner<Scri
         .and_then(|| property.burst(&merge_drops_ids, matches_reference))
 }
 
-/// Generates an increment or a decrement by 1 of one of the `counters`.
+/// Generates an increment or a decrement of one of the `counters`.
 fn signed_write(counters: Range<Slot>) -> impl Strategy<Value = Step> {
     prop_oneof![
         (counters.clone(), IDS).prop_map(|(slot, id)| pncounter_increment(slot, id)),
-        (counters, IDS).prop_map(|(slot, id)| pncounter_decrement(slot, id)),
+        (counters.clone(), IDS).prop_map(|(slot, id)| pncounter_decrement(slot, id)),
+        (counters.clone(), IDS, AMOUNTS).prop_map(|(slot, id, amount)| pncounter_increment_by(slot, id, amount)),
+        (counters, IDS, AMOUNTS).prop_map(|(slot, id, amount)| pncounter_decrement_by(slot, id, amount)),
     ]
 }
 
@@ -99,6 +107,7 @@ pub fn pncounter_merge_keeps_increments_and_decrements(property: &mut PropertyRu
     // In the histories, a write is an increment and a removal is a decrement.
     let increment = |slot, _key, _value| pncounter_increment(slot, OWN_ID);
     let decrement = |slot, _key, _value| pncounter_decrement(slot, OWN_ID);
+    let total_is_rounded = [pncounter_increment_by(A, OWN_ID, (1 << 53) + 1), pncounter_value(A)];
 
     property
         .cases(128)
@@ -106,4 +115,5 @@ pub fn pncounter_merge_keeps_increments_and_decrements(property: &mut PropertyRu
         .and_then(|| HISTORIES.check(property, PNCOUNTER, [increment, decrement], matches_reference))
         .and_then(|| replicas::laws(property.cases(32), &PNCOUNTER, some(update(REPLICAS))))
         .and_then(|| replicas::converges(property.cases(32), &PNCOUNTER, |count| some(update(0..count))))
+        .and_then(|| property.burst(&total_is_rounded, matches_reference))
 }

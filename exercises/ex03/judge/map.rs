@@ -11,7 +11,7 @@ use judge::{Progress, PropertyRunner, Verdict, Violation, matches_reference, wit
 use proptest::{prelude::*, sample::select};
 
 use crate::judge::causality::one_order_explains_all_reads;
-use crate::judge::{A, B, Case, HISTORIES, PAUSES_MS, UNMERGED, with_distinct_values};
+use crate::judge::{A, B, BURST, Case, HISTORIES, PAUSES_MS, UNMERGED, with_distinct_values};
 
 /// The key of scripts that need only one key.
 const KEY: &str = KEYS[0];
@@ -38,6 +38,12 @@ fn lookup(maps: impl Strategy<Value = Slot>) -> impl Strategy<Value = Step> {
 /// Generates writes, merges and messages among `maps`.
 fn updates(maps: Range<Slot>) -> impl Strategy<Value = Vec<Step>> {
     some(MAP.among(maps.clone(), write(maps))).prop_map(with_distinct_values)
+}
+
+/// Returns a script that removes a key without a value. A panic on such a call loses no write.
+fn needless_removals() -> [Step; 4] {
+    let remove = || map_remove(A, KEY.into());
+    [remove(), map_insert(A, KEY.into(), 1), remove(), remove()]
 }
 
 /// R9: `get` returns the last value inserted under a key, unless the key was removed since.
@@ -68,13 +74,25 @@ pub fn map_replicas_agree_on_the_last_writer(property: &mut PropertyRunner<Scrip
         ]
     });
 
+    let large_map_loses_writes = [
+        map_insert_many(A, BURST),
+        map_merge(B, A),
+        map_count(B, BURST),
+        map_remove_many(A, BURST),
+        map_merge(B, A),
+        map_count(B, BURST),
+    ];
+
     let predicate = illustrated(MAP, one_order_explains_all_reads);
-    property
-        .forall(scripts, &predicate)
-        .and_then(|| HISTORIES.check(property, MAP, [insert, remove], one_order_explains_all_reads))
-        .and_then(|| property.cases(4).forall(new_map_ignores_older_writes, &predicate))
-        .and_then(|| replicas::laws(property.cases(96), &MAP, updates(REPLICAS)))
-        .and_then(|| replicas::converges(property.cases(96), &MAP, |count| updates(0..count)))
+    let verdict = property.tolerating_panics(&[needless_removals()], |property| {
+        property
+            .forall(scripts, &predicate)
+            .and_then(|| HISTORIES.check(property, MAP, [insert, remove], one_order_explains_all_reads))
+            .and_then(|| property.cases(4).forall(new_map_ignores_older_writes, &predicate))
+            .and_then(|| replicas::laws(property.cases(96), &MAP, updates(REPLICAS)))
+            .and_then(|| replicas::converges(property.cases(96), &MAP, |count| updates(0..count)))
+    });
+    verdict.and_then(|| property.burst(&large_map_loses_writes, matches_reference))
 }
 
 /// R9: `keys` and `contains_key` agree with `get`, also after removals and merges.
@@ -88,7 +106,9 @@ pub fn map_keys_agrees_with_get_after_merges(property: &mut PropertyRunner<Scrip
     }
 
     let scripts = with_suffix(updates(REPLICAS), &queries);
-    let verdict = property.cases(128).forall(scripts, queries_agree_with_get);
+    let verdict = property.tolerating_panics(&[needless_removals()], |property| {
+        property.cases(128).forall(scripts, queries_agree_with_get)
+    });
 
     let insertion = [map_insert(A, KEY.into(), 1), map_contains_key(A, KEY.into())];
     let is_found = |response: &Response| *response == Response::map_contains_key(true);

@@ -4,13 +4,12 @@
 use std::ops::Range;
 
 use ex03_protocol::{Script, Slot, Step, steps::*};
-use judge::PropertyRunner;
 use judge::replicas::Replicas;
 use judge::replicas::histories::OLD;
 use judge::replicas::traffic::{MESSAGES, REPLICAS, pairs};
 use proptest::{prelude::*, sample::select};
 
-use crate::judge::{A, B, BURST, C, MANY, PAST_8_BITS};
+use crate::judge::{A, B, BURST, C, MANY};
 
 /// The value that most steps use, so that replicas insert and remove this value concurrently.
 const COMMON: &str = "x";
@@ -22,50 +21,20 @@ pub const SET: Replicas<Script> = Replicas {
     look: |slot| vec![set_contains(slot, COMMON.into()), set_contains(slot, RARE.into())],
 };
 
-/// The removals that a script may make.
-#[derive(Clone, Copy)]
-pub enum Removals {
-    /// Values are removed whether or not they are present.
-    Any,
-    /// A value is removed only if `contains` finds the value.
-    OnlyPresent,
-}
-
-impl Removals {
-    /// Returns the removals of a critical check. A panic for an absent value loses no insertion, so
-    /// such removals are left out if the submission panics on them.
-    pub fn tolerated_by(property: &mut PropertyRunner<Script>) -> Self {
-        let remove = || set_remove(A, COMMON.into());
-        let probe = [remove(), set_insert(A, COMMON.into()), remove(), remove()];
-        if property.returns(&probe) {
-            Self::Any
-        } else {
-            Self::OnlyPresent
-        }
-    }
-
-    fn step(self, slot: Slot, value: String) -> Step {
-        match self {
-            Self::Any => set_remove(slot, value),
-            Self::OnlyPresent => set_remove_present(slot, value),
-        }
-    }
-}
-
 fn any_value() -> impl Strategy<Value = String> {
     select(&[COMMON, COMMON, COMMON, RARE]).prop_map(str::to_owned)
 }
 
-/// Generates an insertion into one of the `sets`, or a removal.
-pub fn write(sets: Range<Slot>, removals: Removals) -> impl Strategy<Value = Step> {
+/// Generates an insertion into one of the `sets`, or the step `remove`.
+pub fn write(sets: Range<Slot>, remove: fn(Slot, String) -> Step) -> impl Strategy<Value = Step> {
     let insertion = (sets.clone(), any_value()).prop_map(|(slot, value)| set_insert(slot, value));
-    let removal = (sets, any_value()).prop_map(move |(slot, value)| removals.step(slot, value));
+    let removal = (sets, any_value()).prop_map(move |(slot, value)| remove(slot, value));
     prop_oneof![3 => insertion, 2 => removal]
 }
 
 /// Generates a write, a merge or a message among `sets`.
-pub fn update(sets: Range<Slot>, removals: Removals) -> impl Strategy<Value = Step> {
-    SET.among(sets.clone(), write(sets, removals))
+pub fn update(sets: Range<Slot>) -> impl Strategy<Value = Step> {
+    SET.among(sets.clone(), write(sets, set_try_remove))
 }
 
 /// Generates a call of `contains` on one of the `sets`.
@@ -102,18 +71,6 @@ pub fn merges_from_both() -> impl Strategy<Value = Vec<Step>> {
     })
 }
 
-/// Returns a script in which A inserts one value more often than a byte can count. B removes all
-/// these insertions, and A then inserts the value again.
-pub fn tag_wraps_around() -> Vec<Step> {
-    let insert = || set_insert(A, COMMON.into());
-    let lookup = || set_contains(B, COMMON.into());
-
-    let mut script = vec![insert(); PAST_8_BITS as usize];
-    script.extend([set_merge(B, A), set_remove(B, COMMON.into()), set_merge(B, A), lookup()]);
-    script.extend([insert(), set_merge(B, A), lookup()]);
-    script
-}
-
 /// Returns a script that merges a burst of insertions, and looks up a sample of the values.
 pub fn merge_drops_insertions() -> Vec<Step> {
     /// The distance between the values of the sample. A lookup may take linear time.
@@ -134,6 +91,7 @@ pub fn large_set_loses_removals() -> Vec<Step> {
         set_copy(A, OLD),
         set_merge(B, A),
         read(B),
+        set_values(B),
         // C learns of the removals before it gets the old state.
         set_remove_many(B, MANY - 2),
         set_merge(C, B),
@@ -162,5 +120,32 @@ pub fn removals_are_forgotten() -> Vec<Step> {
         set_merge(C, A),
         set_merge(C, OLD),
         set_count(C, REMOVED),
+    ]
+}
+
+/// Returns a script in which an old state arrives after merges with very many other replicas.
+pub fn replicas_are_forgotten() -> Vec<Step> {
+    vec![
+        set_insert(B, COMMON.into()),
+        set_merge(A, B),
+        set_remove(A, COMMON.into()),
+        set_merge_many(A, BURST),
+        set_churn(A, 1),
+        set_merge(A, B),
+        set_contains(A, COMMON.into()),
+    ]
+}
+
+/// Returns a script in which `slot` merges unrelated removals of the replica with a similar ID. As
+/// text without a separator, tag 11 of `node1` equals tag 1 of `node11`.
+pub fn tags_collide(slot: Slot) -> Vec<Step> {
+    const TAGS: u32 = 24;
+
+    let similar = slot ^ 1;
+    vec![
+        set_insert_many(slot, TAGS),
+        set_churn(similar, TAGS),
+        set_merge(slot, similar),
+        set_count(slot, TAGS),
     ]
 }
