@@ -384,6 +384,22 @@ impl Library for Driver {
         self.documents.get_or_create(slot, Automerge::new).merge(&other);
     }
 
+    fn document_merge_floats(&mut self, floats: [String; 2]) -> bool {
+        let [mut first, mut second] = floats.map(|text| {
+            let mut document = Automerge::new();
+            document.put("x", Value::Float(text.parse().unwrap_or_default()));
+            document
+        });
+
+        let message = first.clone();
+        first.merge(&second);
+        second.merge(&message);
+        match (first.get("x"), second.get("x")) {
+            (Some(Value::Float(one)), Some(Value::Float(other))) => one.to_bits() == other.to_bits(),
+            _ => false,
+        }
+    }
+
     fn document_copy(&mut self, slot: Slot, copy: Slot) {
         let state = self.documents.get_or_create(slot, Automerge::new).clone();
         self.documents.store_copy(copy, slot, state);

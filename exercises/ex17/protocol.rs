@@ -269,6 +269,9 @@ runner::protocol! {
         fn document_merge(slot: Slot, other: Slot) => { render_merge('d', *slot, *other) };
         /// Clones the state in `slot` into the read-only slot `copy`.
         fn document_copy(slot: Slot, copy: Slot) => "let mut d{copy} = d{slot}.clone();";
+        /// Two new documents write a float each under one key, and merge each other. Returns
+        /// whether they then agree. The floats are text, so that they can be NaN.
+        fn document_merge_floats(floats: [String; 2]) -> bool => "documents_agree_after_concurrent_puts({floats:?})";
 
         /// Adds `count` numbered elements.
         fn orswot_add_many(slot: Slot, count: u32) => {

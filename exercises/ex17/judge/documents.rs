@@ -89,6 +89,9 @@ pub fn documents_agree_on_one_causal_order_of_writes(property: &mut PropertyRunn
         get_x(READER),
     ];
 
+    let float = || select(&["0.25", "0.5", "NaN"]).prop_map(str::to_owned);
+    let floats_tie = [float(), float()].prop_map(|floats| vec![document_merge_floats(floats)]);
+
     let predicate = illustrated(DOCUMENT, follows_one_order);
     let verdict = property.cases(160).forall(observed_changes(), predicate);
     verdict
@@ -96,6 +99,7 @@ pub fn documents_agree_on_one_causal_order_of_writes(property: &mut PropertyRunn
         .and_then(|| property.every(shrink::never([merge_skips_an_equal_value]), matches_reference))
         .and_then(|| replicas::laws(property.cases(32), &DOCUMENT, changes(REPLICAS)))
         .and_then(|| replicas::converges(property.cases(32), &DOCUMENT, |count| changes(0..count)))
+        .and_then(|| property.cases(32).forall(floats_tie, matches_reference))
 }
 
 /// Checks that one order of the writes, consistent with causality, explains all reads. Stops

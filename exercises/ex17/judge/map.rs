@@ -11,7 +11,7 @@ use judge::replicas::{self, Replicas};
 use judge::{PropertyRunner, Verdict, matches_reference};
 use proptest::{prelude::*, sample::select};
 
-use crate::judge::TWO_REPLICAS;
+use crate::judge::{MANY, TWO_REPLICAS, WRITER};
 
 /// The numbers that generated scripts put into the values.
 const NOTES: Range<u32> = 0..5;
@@ -61,7 +61,12 @@ pub fn map_get_returns_the_inserted_value(property: &mut PropertyRunner<Script>)
         TWO_REPLICAS.prop_map(map_keys)
     ];
     let scripts = some(step).prop_map(drop_repeated_insertions);
-    property.cases(288).forall(scripts, matches_reference)
+
+    let insertions = (0..MANY).map(|number| map_insert(WRITER, number.to_string(), number));
+    let keys_are_truncated: Vec<Step> = insertions.chain([map_keys(WRITER)]).collect();
+
+    let verdict = property.cases(288).forall(scripts, matches_reference);
+    verdict.and_then(|| property.burst(&keys_are_truncated, matches_reference))
 }
 
 /// R11: inserting under a key that has a value merges into it.

@@ -9,7 +9,7 @@ use ex17_protocol::{MAIN_ACTOR, Response, Script, Slot, Step, steps::*};
 use judge::replicas::histories::{KEYS, OLD, Writer, illustrated};
 use judge::replicas::traffic::{MESSAGES, REPLICAS, pairs, some, some_meetings};
 use judge::replicas::{self, Presence, Replicas};
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::{prelude::*, sample::select};
 
 use crate::judge::{ACTOR_INDICES, HISTORIES, MANY, READER, THIRD, TWO_REPLICAS, WRITER, keeps_messages_apart};
@@ -98,26 +98,22 @@ pub fn orswot_add_wins_over_a_concurrent_remove(property: &mut PropertyRunner<Sc
     let verdict = property.cases(128).forall(scripts, &predicate);
     verdict
         .and_then(|| HISTORIES.check(property, MEMBERSHIP, ADD_AND_REMOVE, is_observed_remove_set))
-        .and_then(|| property.every([number_of_an_addition_wraps()], &predicate))
+        .and_then(|| property.every(shrink::never([dots_collide()]), matches_reference))
 }
 
-/// Returns a script in which one element is added more often than a `u8` counts, removed by another
-/// replica, and added once more.
-fn number_of_an_addition_wraps() -> Vec<Step> {
-    const ADDITIONS: usize = 260;
+/// Returns a script in which the actor 11 removes its own additions only. As text without a
+/// separator, its dot 1 equals the dot 11 of the actor 1.
+fn dots_collide() -> Vec<Step> {
+    const SLOT_OF_ACTOR_11: Slot = 10;
+    const DOTS: u32 = 24;
 
-    let add = orswot_add(WRITER, "x".into(), MAIN_ACTOR);
-    let mut script = vec![add.clone(); ADDITIONS];
-    script.extend([
-        orswot_merge(READER, WRITER),
-        orswot_try_remove(READER, "x".into()),
-        orswot_merge(READER, WRITER),
-        contains_x(READER),
-        add,
-        orswot_merge(READER, WRITER),
-        contains_x(READER),
-    ]);
-    script
+    vec![
+        orswot_add_many(WRITER, DOTS),
+        orswot_add_many(SLOT_OF_ACTOR_11, DOTS),
+        orswot_remove_many(SLOT_OF_ACTOR_11, DOTS),
+        orswot_merge(WRITER, SLOT_OF_ACTOR_11),
+        orswot_count(WRITER, DOTS),
+    ]
 }
 
 /// R7, R17: merging states late, twice or in another order does not restore a removed element.

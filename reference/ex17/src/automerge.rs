@@ -41,6 +41,10 @@ impl Automerge {
     /// assert!(matches!(document.get("age"), Some(Value::Int(31))));
     /// ```
     pub fn put(&mut self, key: &str, value: Value) {
+        self.write(key, value);
+    }
+
+    fn write(&mut self, key: &str, value: Value) {
         let number = self.data.get(key).map_or(0, |(number, _)| *number) + 1;
         self.data.insert(key.to_owned(), (number, value));
     }
@@ -55,6 +59,10 @@ impl Automerge {
     /// assert!(matches!(document.get("done"), Some(Value::Bool(true))));
     /// ```
     pub fn get(&self, key: &str) -> Option<&Value> {
+        self.read(key)
+    }
+
+    fn read(&self, key: &str) -> Option<&Value> {
         self.data.get(key).map(|(_, value)| value)
     }
 
@@ -119,7 +127,7 @@ impl AutoCommit {
     /// # Ok::<(), String>(())
     /// ```
     pub fn put(&mut self, key: &str, value: Value) -> Result<(), String> {
-        self.document.put(key, value);
+        self.document.write(key, value);
         Ok(())
     }
 
@@ -129,7 +137,7 @@ impl AutoCommit {
     /// assert!(ex17::automerge::AutoCommit::new().get("name").is_none());
     /// ```
     pub fn get(&self, key: &str) -> Option<&Value> {
-        self.document.get(key)
+        self.document.read(key)
     }
 
     /// Iterates over the keys in arbitrary order.

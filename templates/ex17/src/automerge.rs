@@ -50,8 +50,10 @@ impl AutoCommit {
     }
 
     /// Returns the written keys, each once (R15).
+    #[allow(unreachable_code)]
     pub fn keys(&self) -> impl Iterator<Item = &String> {
-        iter::from_fn(|| todo!())
+        todo!();
+        iter::empty()
     }
 }
 

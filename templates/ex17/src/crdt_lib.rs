@@ -152,8 +152,10 @@ impl<T: Clone + Eq + Hash> GSet<T> {
     }
 
     /// Returns the elements, each once (R5).
+    #[allow(unreachable_code)]
     pub fn iter(&self) -> impl Iterator<Item = &T> {
-        iter::from_fn(|| todo!())
+        todo!();
+        iter::empty()
     }
 
     /// Returns the number of elements (R5).
@@ -202,8 +204,10 @@ impl<T: Clone + Eq + Hash> Orswot<T> {
     }
 
     /// Returns the elements, each once (R6).
+    #[allow(unreachable_code)]
     pub fn iter(&self) -> impl Iterator<Item = &T> {
-        iter::from_fn(|| todo!())
+        todo!();
+        iter::empty()
     }
 }
 
@@ -292,8 +296,10 @@ impl<K: Clone + Eq + Hash, V: StateCrdt> CrdtMap<K, V> {
     }
 
     /// Returns the keys, each once (R11).
+    #[allow(unreachable_code)]
     pub fn keys(&self) -> impl Iterator<Item = &K> {
-        iter::from_fn(|| todo!())
+        todo!();
+        iter::empty()
     }
 }
 
@@ -336,8 +342,10 @@ impl<T: Clone> CrdtList<T> {
     }
 
     /// Returns the visible elements, in order (R12).
+    #[allow(unreachable_code)]
     pub fn iter(&self) -> impl Iterator<Item = &T> {
-        iter::from_fn(|| todo!())
+        todo!();
+        iter::empty()
     }
 
     /// Returns the number of visible elements (R12).
