@@ -1,10 +1,10 @@
 //! Routing.
 
-use ex23_protocol::{Response, Script, Step, range_count, steps::*};
+use ex23_protocol::{Response, Script, Step, UPPER_CASE_NODE, range_count, steps::*};
 use judge::{Case, Progress, PropertyRunner, Verdict, Violation, matches_reference};
-use proptest::{collection::vec, prelude::*, sample::subsequence};
+use proptest::{collection::vec, prelude::*, sample::select, sample::subsequence};
 
-use crate::judge::{RELATED_NODES, starting_with};
+use crate::judge::starting_with;
 
 /// More partitions than a byte counts.
 const MANY_PARTITIONS: u32 = 300;
@@ -15,8 +15,9 @@ fn histories(query: impl Strategy<Value = Step>) -> impl Strategy<Value = Vec<St
     let odd_numbers: Vec<i64> = (1..20).step_by(2).collect();
     let boundaries = subsequence(odd_numbers, 3);
 
-    let update = (0..4_u32, 0..3_u32).prop_map(|(partition, node)| routing(partition, node));
-    let steps = vec(prop_oneof![2 => update, 1 => query], 1..14);
+    let similar_nodes = select(&[1, 10, UPPER_CASE_NODE]);
+    let update = (0..4_u32, similar_nodes).prop_map(|(partition, node)| routing(partition, node));
+    let steps = vec(prop_oneof![2 => update, 1 => query], 1..32);
     (boundaries, steps).prop_map(|(boundaries, steps)| starting_with(router(boundaries), steps))
 }
 
@@ -35,44 +36,19 @@ pub fn keys_are_routed_to_their_node(property: &mut PropertyRunner<Script>) -> V
     let lookup_of_even_key = (0..=10_i64).prop_map(|half| lookup(2 * half));
     let generated = histories(lookup_of_even_key);
 
-    let mut fixed = Vec::new();
-    for (node, similar_node) in RELATED_NODES {
-        fixed.push(move_to_similar_node_is_ignored(node, similar_node));
-    }
     let distant_keys = [0, 128, 512, 1 << 32, i64::MAX];
     let partition_is_a_byte = large_router(MANY_PARTITIONS, &distant_keys.map(lookup));
-    fixed.push(partition_is_a_byte);
 
     let without_a_route = [router(vec![0]), lookup(1)];
     let verdict = property.tolerating_panics(&[without_a_route], |property| {
         let verdict = property.cases(64).forall(generated, matches_if_specified);
-        verdict.and_then(|| property.every(fixed, matches_if_specified))
+        verdict.and_then(|| property.every([partition_is_a_byte], matches_if_specified))
     });
 
     let all_routed = large_router(2, &[lookup(0)]);
     let finds_a_node = |response: &Response| matches!(response, Response::lookup(Some(_)));
     let progress = Progress::new(&all_routed, "a routed key has no node", finds_a_node);
     property.require_progress(verdict, progress)
-}
-
-/// Returns a script that routes two partitions to `node`, and moves the second to `similar_node`
-/// and back. Lookups come before and after each change.
-fn move_to_similar_node_is_ignored(node: u32, similar_node: u32) -> Vec<Step> {
-    const KEY_OF_FIRST: i64 = 0;
-    const KEY_OF_SECOND: i64 = 2;
-
-    vec![
-        router(vec![1]),
-        lookup(KEY_OF_SECOND),
-        routing(0, node),
-        routing(1, node),
-        lookup(KEY_OF_SECOND),
-        routing(1, similar_node),
-        lookup(KEY_OF_SECOND),
-        lookup(KEY_OF_FIRST),
-        routing(1, node),
-        lookup(KEY_OF_SECOND),
-    ]
 }
 
 /// Returns whether the script routes a partition that its router does not have. The statement
