@@ -504,11 +504,11 @@ runner::protocol! {
         /// round. This step and all later ones have tracers of their own.
         fn count_exports(spans: u16) -> u32 =>
             "tracer.span(\"any\").start(); // {spans} times, then tracer.flush(); the fewest export calls in any of 3 rounds";
-        /// Drops `spans` spans and flushes. During the first export, another thread flushes if
-        /// `flushes`, and drops one more span.
+        /// Drops `spans` spans and flushes. During the first export, another thread drops one more
+        /// span. The last flush comes at once if `flushes`, and otherwise after the export.
         fn overlap(spans: u16, flushes: bool) -> Overlap => {
-            let other = if *flushes { "flushes and drops a span" } else { "drops a span" };
-            format!("/* {spans} spans end */ tracer.flush(); /* during the first `export`, another thread {other} */ tracer.flush();")
+            let moment = if *flushes { "during" } else { "after" };
+            format!("/* {spans} spans end */ tracer.flush(); // during the first `export`, another thread drops a span, and flushes {moment} that export")
         };
         /// Drops `spans` spans, then flushes.
         fn export_many(spans: u16) -> Tally =>

@@ -280,11 +280,13 @@ fn test_end_returns_the_span() {
     let mut span = builder.with_parent(&other).start();
     span.set_attribute("key", "value");
     span.set_attribute("queue", "orders");
+    span.add_event("retry");
     span.set_error("broken");
     let span = span.end();
     assert_eq!(span.name, "batch");
     assert!(matches!(&span.attributes["key"], AttributeValue::String(value) if value == "value"));
     assert!(matches!(&span.attributes["queue"], AttributeValue::String(value) if value == "orders"));
+    assert_eq!(span.events[0].name, "retry");
     assert_eq!(span.links.len(), 1);
     assert_eq!(span.links[0].context.span_id, other.span_id);
     assert!(matches!(span.kind, SpanKind::Consumer));

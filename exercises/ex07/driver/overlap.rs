@@ -49,7 +49,7 @@ impl SpanExporter for GatedExporter {
 }
 
 /// Lets a worker thread drop `spans` spans and flush. During the first export, the calling thread
-/// flushes if `flushes`, and drops one more span.
+/// drops one more span. That thread flushes at once if `flushes`, and otherwise after the worker.
 pub(super) fn use_tracer_during_export(spans: u16, flushes: bool) -> Overlap {
     let (announce_export, announcement) = channel();
     let (resume_export, resumption) = channel();
@@ -72,16 +72,18 @@ pub(super) fn use_tracer_during_export(spans: u16, flushes: bool) -> Overlap {
         // Wait for the first export. A faulty tracer may finish without calling the exporter.
         while announcement.recv_timeout(HOLD).is_err() && !worker.is_finished() {}
 
+        drop(tracer.span("late").start());
         if flushes {
             tracer.flush();
-            flush_returned_early = exporter.recorder.spans().is_empty();
+            flush_returned_early = exporter.recorder.spans().len() <= usize::from(spans);
         }
-        drop(tracer.span("late").start());
 
         let _ = resume_export.send(());
         worker.join().unwrap_or_else(|panic| resume_unwind(panic));
     });
-    tracer.flush();
+    if !flushes {
+        tracer.flush();
+    }
 
     let ended_spans = usize::from(spans) + 1;
     Overlap {

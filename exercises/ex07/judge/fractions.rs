@@ -38,10 +38,14 @@ pub fn ratio_sampler_depends_only_on_the_trace_id(property: &mut PropertyRunner<
 
     let verdict = property.cases(96).forall(scripts_of(query, 24), answers_are_consistent);
 
-    let script = [count_sampled(900, 0, 64)];
+    require_sampled_trace(property, verdict, 900)
+}
+
+/// Turns a passing `verdict` into a failure if a ratio of `per_mille` samples none of many traces.
+fn require_sampled_trace(property: &mut PropertyRunner<Script>, verdict: Verdict, per_mille: i16) -> Verdict {
+    let script = [count_sampled(per_mille, 0, 2 * DRAWS)];
     let samples_some = |response: &Response| matches!(response, Response::count_sampled(1..));
-    let progress = Progress::new(&script, "a ratio of 0.9 samples none of 64 traces", samples_some);
-    property.require_progress(verdict, progress)
+    property.require_progress(verdict, Progress::new(&script, "no trace is sampled", samples_some))
 }
 
 /// Requires that samplers with the same ratio always give the same answer for the same trace.
@@ -96,5 +100,8 @@ pub fn ratio_sampler_samples_the_given_fraction(property: &mut PropertyRunner<Sc
     let measure_all_ratios = |seed| RATIOS.map(|per_mille| count_sampled(per_mille, seed, DRAWS)).to_vec();
     let scripts = any::<u64>().prop_map(measure_all_ratios);
 
-    property.cases(1).forall(scripts, fractions_match_ratios)
+    let verdict = property.cases(1).forall(scripts, fractions_match_ratios);
+
+    // A correct sampler misses all 8,192 traces with a probability below 1e-14.
+    require_sampled_trace(property, verdict, 4)
 }

@@ -3,13 +3,12 @@
 //!
 //! The span with the number `n` is in the span slot `n`, and its context in the context slot `n`.
 
-use ex07_protocol::{Attributes, Kind, SamplerKind, Script, Slot, Status, Step, Value, steps::*};
-use judge::PropertyRunner;
+use ex07_protocol::{Attributes, Kind, SamplerKind, Slot, Status, Step, Value, steps::*};
 use proptest::bool::weighted;
 use proptest::sample::{Index, select};
 use proptest::{collection::vec, option, prelude::*};
 
-use crate::judge::{LINKED, SPAN_A};
+use crate::judge::LINKED;
 
 /// The most spans of a history. Their context slots stay below [`LINKED`].
 const MAX_SPANS: usize = 8;
@@ -35,7 +34,7 @@ pub const LOCAL_PATHS: &[Path] = &[Path::SpanWithParent, Path::WithParent, Path:
 
 /// A call that must change neither a span's parent nor its export.
 #[derive(Debug, Clone, Copy)]
-pub enum Call {
+enum Call {
     OnBuilder(StepOn),
     OnSpan(StepOn),
 }
@@ -51,27 +50,6 @@ const CALLS: [Call; 8] = [
     Call::OnSpan(|span| set_error(span, "no".into())),
 ];
 
-/// Returns the calls that compile and return on the submission, in sampled and unsampled spans.
-/// Most are no core operations, so a missing call must not fail a critical check.
-pub fn working_calls(property: &mut PropertyRunner<Script>) -> Vec<Call> {
-    let mut working = Vec::new();
-    for call in CALLS {
-        let mut probe = vec![new_tracer(SamplerKind::Scripted)];
-        for decision in [true, false] {
-            probe.push(set_decision(decision));
-            match call {
-                Call::OnBuilder(step_on) => probe.extend([step_on(SPAN_A), start(SPAN_A)]),
-                Call::OnSpan(step_on) => probe.extend([start(SPAN_A), step_on(SPAN_A)]),
-            }
-        }
-
-        if property.returns(&probe) {
-            working.push(call);
-        }
-    }
-    working
-}
-
 /// A kind of history.
 #[derive(Clone)]
 pub struct Shape {
@@ -79,7 +57,6 @@ pub struct Shape {
     /// The probability that a scripted sampler accepts a trace.
     pub sampled_probability: f64,
     pub paths: &'static [Path],
-    pub calls: Vec<Call>,
     /// The ways in which a span may end before the end of the history.
     pub endings: &'static [StepOn],
     /// The queries on each new context.
@@ -95,7 +72,6 @@ impl Default for Shape {
             sampler: SamplerKind::Scripted,
             sampled_probability: 0.5,
             paths: LOCAL_PATHS,
-            calls: Vec::new(),
             endings: &[drop_span],
             context_queries: &[],
             span_queries: &[],
@@ -111,8 +87,7 @@ struct Turn {
     path: Path,
     /// The sampler's answer if the span is a root.
     root_decision: bool,
-    /// Chooses calls among those of the shape.
-    calls: Vec<Index>,
+    calls: Vec<Call>,
     /// The endings of spans, each chosen among the spans so far.
     endings: Vec<(Index, StepOn)>,
     flushes: bool,
@@ -128,7 +103,7 @@ pub fn histories(shape: Shape) -> impl Strategy<Value = Vec<Step>> {
 fn turn(shape: &Shape) -> impl Strategy<Value = Turn> + use<> {
     let parent = option::weighted(0.75, any::<Index>());
     let root_decision = weighted(shape.sampled_probability);
-    let calls = vec(any::<Index>(), 0..=2);
+    let calls = vec(select(&CALLS), 0..=2);
     let endings = vec((any::<Index>(), select(shape.endings)), 0..=2);
     let flushes = weighted(0.25);
 
@@ -205,12 +180,10 @@ fn build_child(shape: &Shape, path: Path, span: Slot, parent: Slot) -> Vec<Step>
 /// start, and then query the span's context.
 fn start_with_calls(shape: &Shape, turn: &Turn, span: Slot) -> Vec<Step> {
     let mut steps = vec![start(span)];
-    if !shape.calls.is_empty() {
-        for choice in &turn.calls {
-            match choice.get(&shape.calls) {
-                Call::OnBuilder(step_on) => steps.insert(0, step_on(span)),
-                Call::OnSpan(step_on) => steps.push(step_on(span)),
-            }
+    for call in &turn.calls {
+        match call {
+            Call::OnBuilder(step_on) => steps.insert(0, step_on(span)),
+            Call::OnSpan(step_on) => steps.push(step_on(span)),
         }
     }
 

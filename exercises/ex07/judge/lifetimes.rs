@@ -5,7 +5,7 @@ use judge::{Case, PropertyRunner, Verdict, shrink, with_suffix};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 use crate::judge::generators::{scripts_of, slot};
-use crate::judge::histories::{Shape, StepOn, histories, working_calls};
+use crate::judge::histories::{Shape, StepOn, histories};
 use crate::judge::model::{Rule, obeys};
 use crate::judge::{MANY, SPAN_A, SPAN_B, SPAN_C, matches_reference_under};
 
@@ -45,7 +45,6 @@ pub fn a_dropped_span_is_exported_once(property: &mut PropertyRunner<Script>) ->
 
     let shape = Shape {
         sampled_probability: 0.8,
-        calls: working_calls(property),
         ..Shape::default()
     };
     let tracers_share_a_queue = [two_tracers()];
@@ -89,7 +88,7 @@ pub fn a_span_may_outlive_its_tracer(property: &mut PropertyRunner<Script>) -> V
         let spans = &SPANS[..endings.len()];
 
         let mut script: Vec<Step> = spans.iter().copied().map(start).collect();
-        script.push(drop_tracer());
+        script.extend([flush(), drop_tracer()]);
         for (ending, span) in endings.iter().zip(spans) {
             script.push(ending(*span));
         }

@@ -5,7 +5,7 @@ use judge::{Case, PropertyRunner, Verdict, shrink};
 use proptest::prelude::*;
 
 use crate::judge::generators::UNSAMPLED;
-use crate::judge::histories::{Shape, histories, working_calls};
+use crate::judge::histories::{Shape, histories};
 use crate::judge::model::{Rule, obeys};
 use crate::judge::{CTX_A, CTX_B, SPAN_A, SPAN_B};
 
@@ -13,7 +13,6 @@ use crate::judge::{CTX_A, CTX_B, SPAN_A, SPAN_B};
 /// A span without a parent starts a new trace.
 pub fn spans_form_a_tree(property: &mut PropertyRunner<Script>) -> Verdict {
     let shape = Shape {
-        calls: working_calls(property),
         context_queries: &[ids],
         ..Shape::default()
     };

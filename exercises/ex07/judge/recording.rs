@@ -2,12 +2,12 @@
 //!
 //! A dropped span is read from the exporter, and an ended span from the result of `end`.
 
-use ex07_protocol::{FixedContext, KEYS, Kind, Script, Slot, Step, Value, steps::*};
+use ex07_protocol::{FixedContext, KEYS, Kind, Script, Slot, Step, TraceBits, Value, steps::*};
 use judge::{PropertyRunner, Verdict, matches_reference, shrink};
 use proptest::collection::{btree_map, vec};
 use proptest::prelude::*;
 
-use crate::judge::generators::{any_context, one_of};
+use crate::judge::generators::{any_context, context_in, one_of};
 use crate::judge::histories::StepOn;
 use crate::judge::{CTX_B, SPAN_A};
 
@@ -137,7 +137,9 @@ pub fn span_records_its_kind(property: &mut PropertyRunner<Script>) -> Verdict {
 /// Returns a script that links a span to each of `targets`, and reads the links.
 fn record_links(targets: Vec<FixedContext>) -> Vec<Step> {
     let mut calls = Vec::new();
-    for (context, fields) in (CTX_B..).zip(targets) {
+    for (context, mut fields) in (CTX_B..).zip(targets) {
+        // A design may merge links to the same span.
+        fields.span = context.into();
         calls.extend([set_context(context, fields), with_link(SPAN_A, context)]);
     }
     Calls::on_builder(calls).then_export(links)
@@ -145,7 +147,8 @@ fn record_links(targets: Vec<FixedContext>) -> Vec<Step> {
 
 /// R6: links are kept in order.
 pub fn span_records_its_links_in_order(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = vec(any_context(), 0..5).prop_map(record_links);
+    let target = prop_oneof![any_context(), context_in(Just(TraceBits::of(1)))];
+    let scripts = vec(target, 0..5).prop_map(record_links);
 
     property.cases(96).forall(scripts, matches_reference)
 }

@@ -63,6 +63,10 @@ impl SpanBuilder {
 
     /// Sets a local or remote parent. A span without a parent starts a new trace.
     pub fn with_parent(self, parent: &TraceContext) -> Self {
+        self.child_of(parent)
+    }
+
+    pub(crate) fn child_of(self, parent: &TraceContext) -> Self {
         Self {
             parent: Some(parent.clone()),
             ..self

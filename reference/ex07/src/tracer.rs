@@ -25,7 +25,7 @@ impl Tracer {
 
     /// Returns a builder for a child of the local or remote span `parent`.
     pub fn span_with_parent(&self, name: impl Into<String>, parent: &TraceContext) -> SpanBuilder {
-        self.span(name).with_parent(parent)
+        self.span(name).child_of(parent)
     }
 
     /// Blocks until the exporter has received all sampled spans that have already ended.
