@@ -33,11 +33,8 @@ pub fn lookup_does_not_depend_on_join_order(property: &mut PropertyRunner<Script
     let mut fixed = vec![labels_collide()];
     fixed.extend(edge_calls.filter_all(scenarios::all(TWO_COPIES, &lookups(RING))));
 
-    // These scripts make calls that may be missing or panic without breaking an invariant.
-    let mut optional = queries_change_the_ring();
-    optional.push(cache_confuses_similar_keys());
-    optional.retain(|script| property.returns(script));
-    fixed.extend(optional);
+    fixed.extend(queries_change_the_ring());
+    fixed.push(cache_confuses_similar_keys());
 
     let verdict = property
         .cases(FEW_CASES)

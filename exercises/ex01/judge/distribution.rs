@@ -9,7 +9,7 @@ use proptest::prelude::*;
 use crate::judge::generators::rings_of;
 use crate::judge::model::{Query, queries};
 use crate::judge::progress::require_spread;
-use crate::judge::{FEW_CASES, NODES, ONE_COPY, RING};
+use crate::judge::{ABSENT_NODE, FEW_CASES, NODES, ONE_COPY, RING};
 
 /// The number of keys per node ID, without the nodes that have no keys.
 type Counts = BTreeMap<String, u64>;
@@ -35,7 +35,7 @@ pub fn coefficient_of_variation_matches_the_key_counts(property: &mut PropertyRu
     require_spread(property, verdict)
 }
 
-/// Helper: compares `statistic` with lookups, before and after a node leaves. The rings have no
+/// Helper: compares `statistic` with lookups, before and after a node joins. The rings have no
 /// replicas, because the course text does not say whether replicas count.
 fn check_statistic(property: &mut PropertyRunner<Script>, statistic: Statistic) -> Verdict {
     let rings = rings_of(4..=20_u16, Just(ONE_COPY), NODES.collect());
@@ -43,10 +43,8 @@ fn check_statistic(property: &mut PropertyRunner<Script>, statistic: Statistic) 
         let comparison = [count_owners(RING, keys), statistic(RING, keys)];
 
         let mut script = ring.then(comparison.clone());
-        if let Some(&leaving) = ring.nodes.get(1) {
-            script.push(remove_node(RING, leaving));
-            script.extend(comparison);
-        }
+        script.push(add_node(RING, ABSENT_NODE));
+        script.extend(comparison);
         script
     });
     property.cases(FEW_CASES).forall(scripts, statistics_match_lookups)

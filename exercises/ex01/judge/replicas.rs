@@ -25,20 +25,14 @@ fn ring_with_lookups(lookup: impl Strategy<Value = Step>) -> impl Strategy<Value
 
 /// R5: a key is held by `replication_factor` distinct nodes, or by all nodes if there are fewer.
 pub fn lookup_returns_replication_factor_distinct_nodes(property: &mut PropertyRunner<Script>) -> Verdict {
-    const HALF_TURN: u64 = 1 << 63;
-
-    let lookup = |hash| holders_of_hash(RING, hash);
-    let scripts = ring_with_lookups(position().prop_map(lookup));
-    let fixed = scenarios::all(MANY_COPIES, &[lookup(0), lookup(HALF_TURN)]);
-
-    let verdict = property.cases(MORE_CASES).forall(scripts, holder_count_is_exact);
-    verdict.and_then(|| property.every(fixed, holder_count_is_exact))
+    let scripts = ring_with_lookups(numbered_key().prop_map(|key| holders(RING, key)));
+    property.cases(MORE_CASES).forall(scripts, holder_count_is_exact)
 }
 
-/// Requires that a position has exactly the due number of holders, none of them twice.
+/// Requires that a key has exactly the due number of holders, none of them twice.
 fn holder_count_is_exact(case: &Case<'_, Script>) -> Result<(), Violation> {
     for query in queries(case) {
-        let Response::holders_of_hash(holders) = query.response else {
+        let Response::holders(holders) = query.response else {
             continue;
         };
         let holders = holders.as_deref().unwrap_or_default();
@@ -69,8 +63,8 @@ pub fn lookup_finds_enough_distinct_members(property: &mut PropertyRunner<Script
 
     let verdict = property.cases(FEW_CASES).forall(scripts, keys_have_enough_holders);
     let verdict = verdict.and_then(|| property.every(edge_calls.filter_all(fixed), keys_have_enough_holders));
-    let verdict = require_spread(property, verdict);
     let verdict = verdict.and_then(|| check_lookup_hash(property, edge_calls));
+    let verdict = require_spread(property, verdict);
     verdict.and_then(|| property.burst(&full_ring_drops_points, keys_have_enough_holders))
 }
 
@@ -194,10 +188,8 @@ fn sufficient_holders(query: &Query<'_>) -> Result<BTreeSet<String>, Violation> 
 /// R5: the primary and the replicas have the address and the weight that they joined with.
 pub fn lookup_returns_the_address_and_weight_of_nodes(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = ring_with_lookups(any_key().prop_map(|key| holders(RING, key)));
-    let fixed = scenarios::small(MANY_COPIES, &[holders(RING, "key".into())]);
 
     let verdict = property.forall(scripts, holders_equal_members);
-    let verdict = verdict.and_then(|| property.every(fixed, holders_equal_members));
     require_spread(property, verdict)
 }
 

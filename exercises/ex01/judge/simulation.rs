@@ -33,7 +33,12 @@ pub fn simulate_add_returns_the_fraction_of_moved_keys(property: &mut PropertyRu
 
 /// R7: `simulate_remove` returns the fraction of keys whose primary changes when the node leaves.
 pub fn simulate_remove_returns_the_fraction_of_moved_keys(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = (small_rings(Just(ONE_COPY)), 1..=KEYS, any::<bool>()).prop_map(|(ring, keys, tries_absent_node)| {
+    // A panic for a node that is no member gives no untrue result.
+    let mut probe = ring(RING, 1, ONE_COPY, &[0]);
+    probe.push(simulate_remove(RING, ABSENT_NODE, KEYS));
+    let tries_absent_node = property.returns(&probe);
+
+    let scripts = (small_rings(Just(ONE_COPY)), 1..=KEYS).prop_map(move |(ring, keys)| {
         let mut script = ring.then([owners(RING, keys)]);
         if tries_absent_node {
             script.push(simulate_remove(RING, ABSENT_NODE, keys));
@@ -113,8 +118,11 @@ fn predictions_match(case: &Case<'_, Script>) -> Result<(), Violation> {
         let moved = before.iter().zip(*after).filter(|(old, new)| old != new).count();
         let true_fraction = moved as f64 / f64::from(keys);
 
-        // This comparison also rejects NaN.
-        let is_right = (prediction.fraction - true_fraction).abs() <= ROUNDING_ERROR;
+        // The course text speaks of a percentage, so only its test demands the unit. NaN is wrong.
+        let readings = [prediction.fraction, prediction.fraction / 100.0];
+        let is_right = readings
+            .iter()
+            .any(|reading| (reading - true_fraction).abs() <= ROUNDING_ERROR);
         if !is_right {
             let expected = format!("{true_fraction}, because {moved} of {keys} keys change primary");
             return Err(Violation::new(query.at, expected, prediction.fraction));

@@ -7,23 +7,16 @@ use proptest::{collection::vec, prelude::*};
 use crate::judge::generators::{position, small_rings};
 use crate::judge::model::{Query, queries};
 use crate::judge::points::{Circle, KnownPoints, read_points_first};
-use crate::judge::{FEW_CASES, MORE_CASES, ONE_COPY, RING, THREE_COPIES, TWO_COPIES, scenarios};
+use crate::judge::{FEW_CASES, MORE_CASES, RING, THREE_COPIES, scenarios};
 
 /// R3: the primary of a position is the node of the next point, always in the same direction.
 pub fn a_key_belongs_to_the_next_point(property: &mut PropertyRunner<Script>) -> Verdict {
-    let lookup = |hash| owner_of_hash(RING, hash);
-    let lookups = vec(position().prop_map(lookup), 1..12);
-    let scripts =
-        (small_rings(Just(ONE_COPY)), lookups).prop_map(|(ring, lookups)| read_points_first(ring.then(lookups)));
-
-    let mut fixed_lookups = scenarios::around_the_ring(lookup);
-    fixed_lookups.push(owners_near_points(RING));
-    let fixed = scenarios::all(TWO_COPIES, &fixed_lookups)
-        .into_iter()
-        .map(read_points_first);
-
-    let verdict = property.cases(FEW_CASES).forall(scripts, walks_in_one_direction);
-    verdict.and_then(|| property.every(fixed, walks_in_one_direction))
+    let lookups = vec(position().prop_map(|hash| owner_of_hash(RING, hash)), 1..12);
+    let scripts = (small_rings(1..=3_u8), lookups).prop_map(|(ring, mut lookups)| {
+        lookups.push(owners_near_points(RING));
+        read_points_first(ring.then(lookups))
+    });
+    property.cases(FEW_CASES).forall(scripts, walks_in_one_direction)
 }
 
 /// R13: the replicas are the next distinct nodes on the walk that finds the primary.

@@ -28,7 +28,7 @@ impl ConsistentHashRing {
     /// assert_eq!(stats.coefficient_of_variation, 0.0);
     /// ```
     pub fn distribution_stats(&self, keys: &[String]) -> DistributionStats {
-        let mut held: HashMap<&str, usize> = self.nodes().iter().map(|node| (&*node.id, 0)).collect();
+        let mut held: HashMap<&str, usize> = self.nodes.values().map(|node| (&*node.id, 0)).collect();
         for key in keys {
             if let Some(count) = self.owner(key).and_then(|owner| held.get_mut(owner)) {
                 *count += 1;

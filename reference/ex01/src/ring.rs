@@ -41,7 +41,7 @@ pub struct LookupResult {
 pub struct ConsistentHashRing {
     config: ConsistentHashConfig,
     /// Nodes by ID. `points` shares these `Arc`s, so lookups can compare nodes by pointer.
-    nodes: BTreeMap<String, Arc<PhysicalNode>>,
+    pub(crate) nodes: BTreeMap<String, Arc<PhysicalNode>>,
     /// Maps each virtual node's position to its physical node.
     points: BTreeMap<u64, Arc<PhysicalNode>>,
 }
@@ -90,7 +90,7 @@ impl ConsistentHashRing {
     /// assert_eq!(moved.len(), 200);
     /// ```
     pub fn add_node(&mut self, node: PhysicalNode) -> HashSet<u64> {
-        self.remove_node(&node.id);
+        self.release(&node.id);
         let node = Arc::new(node);
         self.nodes.insert(node.id.clone(), Arc::clone(&node));
         let claimed: HashSet<u64> = self.positions(&node).collect();
@@ -111,6 +111,11 @@ impl ConsistentHashRing {
     /// assert!(ring.remove_node("nobody").is_empty());
     /// ```
     pub fn remove_node(&mut self, node_id: &str) -> HashSet<u64> {
+        self.release(node_id)
+    }
+
+    /// Removes a member and its points, and returns the positions of the points.
+    fn release(&mut self, node_id: &str) -> HashSet<u64> {
         let Some(node) = self.nodes.remove(node_id) else {
             return HashSet::new();
         };
