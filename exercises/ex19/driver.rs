@@ -183,6 +183,7 @@ impl Telemetry for Driver {
     }
 
     fn layer_calls(&mut self, layer: u8) -> Vec<LayerCall> {
+        self.threads.drop_spans();
         let log = self.logs.get(usize::from(layer));
         log.map(|log| log.read()).unwrap_or_default()
     }

@@ -29,8 +29,6 @@ judge::main!(crate::driver::Driver);
 
 /// More spans than a batch of 1,024 holds.
 const PAST_1024: u16 = 1100;
-/// More values than a limit of 2,048 allows.
-const PAST_2048: u16 = 2100;
 
 /// Compares the responses to a fixed `script` with the reference. Shrinking only removes steps.
 fn compare(property: &mut PropertyRunner<Script>, script: Vec<Step>) -> Verdict {

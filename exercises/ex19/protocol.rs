@@ -237,8 +237,8 @@ fn render_headers(traceparent: Option<&String>, tracestate: Option<&String>) -> 
 /// Declares the objects that the driver creates when a script first mentions them.
 fn implicit_setup(script: &[Step]) -> Vec<String> {
     let lines = [
-        "let provider0 = TracerProvider::builder().with_exporter(exporter).build();",
-        "let provider1 = TracerProvider::builder().with_exporter(other_exporter).build();",
+        "let provider0 = TracerProvider::builder().build();",
+        "let provider1 = TracerProvider::builder().build();",
         "let propagator = TraceContextPropagator::new();",
         "let meter0 = Meter::new(\"meter0\");",
         "let meter1 = Meter::new(\"meter1\");",
@@ -248,7 +248,7 @@ fn implicit_setup(script: &[Step]) -> Vec<String> {
 
 runner::protocol! {
     /// A step does nothing if its span is missing, or if the statement leaves its effect open. A
-    /// provider has one working exporter, unless the step `provide` has created the provider.
+    /// provider has no exporter, unless the step `provide` has created the provider.
     pub trait Telemetry {
         /// Generates `count` trace IDs on each of several threads.
         fn trace_ids(threads: u8, count: u16) -> Vec<String> => "TraceId::generate() // {count} times on each of {threads} threads";
@@ -304,8 +304,8 @@ runner::protocol! {
 
         /// Starts to record the calls of two layers, which are installed once in each process.
         fn install() => "TracingSubscriber::new().with_layer(layer0).with_layer(layer1).init();";
-        /// Returns the calls that a layer received.
-        fn layer_calls(layer: u8) -> Vec<LayerCall> => "layer{layer}.calls()";
+        /// Drops all spans, and returns the calls that a layer received.
+        fn layer_calls(layer: u8) -> Vec<LayerCall> => "drop(all_spans); layer{layer}.calls()";
 
         /// Creates a provider with these exporters, unless the provider exists.
         fn provide(provider: u8, exporters: Vec<Exporter>) => "let provider{provider} = TracerProvider::builder()/* exporters: {exporters:?} */.build();";

@@ -170,8 +170,7 @@ fn test_trace_with_multiple_spans() {
 /// R5, R7, R8: a second service continues the trace of the first.
 #[test]
 fn test_trace_crosses_services() {
-    let exporter = OtlpExporter::new("http://localhost:4317");
-    let provider = TracerProvider::builder().with_exporter(exporter).build();
+    let provider = TracerProvider::builder().build();
     let propagator = TraceContextPropagator::new();
 
     let order = provider.tracer("shop").start("order");

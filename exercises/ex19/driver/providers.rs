@@ -34,10 +34,10 @@ impl Providers {
         self.exporters.insert(number, inboxes);
     }
 
-    /// Returns the provider `number`. A provider that does not exist yet gets one working exporter.
+    /// Returns the provider `number`. A provider that does not exist yet gets no exporter.
     pub(super) fn share(&mut self, number: u8) -> Arc<TracerProvider> {
-        self.provide(number, &[Exporter::Working]);
-        Arc::clone(&self.providers[&number])
+        let without_exporters = || Arc::new(TracerProvider::builder().build());
+        Arc::clone(self.providers.entry(number).or_insert_with(without_exporters))
     }
 
     /// Flushes the provider `number`, and returns the spans of each of its exporters.

@@ -10,7 +10,7 @@ use ex19_protocol::{Context, Response, Script, Step, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
 use proptest::prelude::*;
 
-const INJECT_RULE: &str = "R7: `inject` writes the IDs and the sampling decision, and `extract` reads them back.";
+const INJECT_RULE: &str = "R7: `inject` writes a context, and `extract` reads the same context back.";
 const EXTRACT_RULE: &str = "R8: `extract` reads a valid `traceparent`, and refuses an all-zero ID.";
 
 /// R8, R7: `inject` writes a valid `traceparent`. `extract` reads such a header, and never
@@ -82,11 +82,11 @@ fn is_not_corrupted(case: &Case<'_, Script>) -> Result<(), Violation> {
                 let violation = Violation::wrong_value(at, &expected.traceparent, &actual.traceparent);
                 ensure!(actual.traceparent == expected.traceparent, violation.rule(INJECT_RULE));
             }
-            (Response::round_trip(None), Response::round_trip(Some(_))) => {
-                return Err(Violation::new(at, "the injected context", "None").rule(INJECT_RULE));
+            (Response::round_trip(actual), Response::round_trip(expected)) => {
+                let violation = Violation::wrong_value(at, expected, actual);
+                ensure!(actual == expected, violation.rule(INJECT_RULE));
             }
-            (Response::round_trip(Some(actual)), Response::round_trip(Some(expected)))
-            | (Response::round_trip_caller(Some(actual)), Response::round_trip_caller(Some(expected))) => {
+            (Response::round_trip_caller(Some(actual)), Response::round_trip_caller(Some(expected))) => {
                 check_same_traceparent(at, actual, expected, INJECT_RULE)?;
             }
             (Response::extract(Some(actual)), Response::extract(Some(expected))) => {

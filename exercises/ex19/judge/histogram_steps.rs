@@ -1,8 +1,6 @@
-//! The rule of histograms, and the steps on the histogram that fixed scripts and races use.
+//! The steps on the histogram that fixed scripts and races use.
 
 use ex19_protocol::{Step, steps::*};
-
-pub const HISTOGRAM_RULE: &str = "R10: a histogram keeps all values recorded under its name.";
 
 /// Records in the histogram that fixed scripts and races use.
 pub fn record_in_a(value: f64) -> Step {

@@ -2,23 +2,22 @@
 
 use crate::judge::histogram_steps::values_of_a;
 use crate::judge::instruments::{HANDLES_ARE_DROPPED, instrument};
-use crate::judge::{PAST_2048, compare_unshrunk};
 use ex19_protocol::{Script, steps::*};
-use judge::{PropertyRunner, Verdict, matches_reference};
-use proptest::{collection::vec, prelude::*};
+use judge::{BURST, PropertyRunner, Verdict, matches_reference};
+use proptest::{collection::vec, prelude::*, sample::select};
 
 /// R10: a histogram keeps all values of its name in its meter, also equal ones.
 pub fn histograms_keep_all_values(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![
-        8 => (instrument(), 0..9_i32).prop_map(|((meter, name), value)| record(meter, name, value.into())),
+        8 => (instrument(), select(&[0.0, 0.1, 1.0, 2.0, 1e40])).prop_map(|((meter, name), value)| record(meter, name, value)),
         4 => instrument().prop_map(|(meter, name)| values(meter, name)),
         1 => Just(drop_handles()),
     ];
-    let values_are_limited = vec![record_many(PAST_2048), values_of_a()];
+    let values_are_limited = vec![record_many(BURST), values_of_a()];
 
     property
         .epilogue(HANDLES_ARE_DROPPED)
         .cases(48)
         .forall(vec(step, 1..14), matches_reference)
-        .and_then(|| compare_unshrunk(property, values_are_limited))
+        .and_then(|| property.burst(&values_are_limited, matches_reference))
 }

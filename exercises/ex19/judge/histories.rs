@@ -82,15 +82,13 @@ fn nested_steps(actions: Vec<NestedAction>) -> Vec<Step> {
     script
 }
 
-/// Generates a step that creates a span on `thread` in any of the five ways.
+/// Generates a step that creates a span on `thread` under the current span or a given parent.
 fn any_creation(thread: Thread) -> impl Strategy<Value = Step> {
     let slots = || slots_on(thread);
     prop_oneof![
         3 => slots().prop_map(open),
-        2 => (0..2_u8, slots()).prop_map(|(provider, slot)| start(provider, slot)),
         2 => (slots(), slots()).prop_map(|(slot, parent)| open_under(slot, parent)),
         2 => (slots(), flags()).prop_map(|(slot, flags)| receive(0, slot, flags)),
-        1 => slots().prop_map(new_span),
     ]
 }
 
@@ -135,11 +133,11 @@ fn export_action(thread: Thread) -> impl Strategy<Value = Vec<Step>> {
         1 => slots().prop_map(|slot| vec![leave(slot)]),
         3 => attribute.prop_map(|(slot, key, value)| vec![set_attribute(slot, key, value)]),
         6 => slots().prop_map(leave_and_end),
-        2 => provider().prop_map(|provider| vec![exported(provider)]),
+        2 => slots().prop_map(|slot| vec![receive(0, slot, SAMPLED), end(slot)]),
     ]
 }
 
-/// Generates a history of sampled spans on two threads, with attributes, nesting and flushes.
+/// Generates a history of sampled spans on two threads, with attributes and nesting.
 pub fn export_history() -> impl Strategy<Value = Vec<Step>> {
     let action = prop_oneof![
         5 => export_action(Thread::First),

@@ -1,13 +1,11 @@
 //! Checks and scripts that concern both counters and histograms: their names, and races.
 
-use crate::judge::histogram_steps::{HISTOGRAM_RULE, record_in_a, values_of_a};
-use crate::judge::{ends_with, naming};
+use crate::judge::ends_with;
+use crate::judge::histogram_steps::{record_in_a, values_of_a};
 use ex19_protocol::{Response, Script, Step, steps::*};
 use judge::{Case, Epilogue, PropertyRunner, Verdict, Violation, ensure};
 use proptest::prelude::*;
 use runner::schedule::Schedule;
-
-const COUNTER_RULE: &str = "R9: a counter is the sum of everything added under its name.";
 
 /// After each history, all handles are dropped, and each instrument that was read is read again.
 pub const HANDLES_ARE_DROPPED: Epilogue<Step> = Epilogue {
@@ -37,27 +35,25 @@ pub fn one_kind_replaces_the_other() -> Vec<Step> {
     [updates.clone(), updates, reads].concat()
 }
 
-/// R9, R10: two threads that update the same new counter or histogram lose nothing. Nor does a
-/// read that runs during an update.
-pub fn concurrent_updates_lose_nothing(property: &mut PropertyRunner<Script>) -> Verdict {
+/// R9: threads that add to the same new counter, or read it meanwhile, lose nothing.
+pub fn concurrent_additions_lose_nothing(property: &mut PropertyRunner<Script>) -> Verdict {
     let counter_races = vec![
         vec![race_additions(1, 2, Schedule::default()), count_of_a()],
         vec![add_to_a(1), race_count(2, Schedule::default()), count_of_a()],
     ];
-    let adds_up_to_three = naming(COUNTER_RULE, |case| {
+    property.races(counter_races, |case| {
         racing_read_is_one_or_three(case)?;
         ends_with(Response::count(3))(case)
-    });
+    })
+}
 
+/// R10: threads that record in the same new histogram, or read it meanwhile, lose nothing.
+pub fn concurrent_records_lose_nothing(property: &mut PropertyRunner<Script>) -> Verdict {
     let histogram_races = vec![
         vec![race_records(1.0, 2.0, Schedule::default()), values_of_a()],
         vec![record_in_a(1.0), race_values(2.0, Schedule::default()), values_of_a()],
     ];
-    let has_both_values = naming(HISTOGRAM_RULE, ends_with(Response::values(vec![1.0, 2.0])));
-
-    property
-        .races(counter_races, adds_up_to_three)
-        .and_then(|| property.races(histogram_races, has_both_values))
+    property.races(histogram_races, ends_with(Response::values(vec![1.0, 2.0])))
 }
 
 /// Checks a read that races with the addition of 2 to a counter of 1.

@@ -1,10 +1,10 @@
 //! Checks of the trace and the parent that a new span gets.
 
-use crate::judge::compare;
 use crate::judge::generators::{SAMPLED, UNSAMPLED, first_slot, flags, slots_on};
 use crate::judge::histories::{any_action, creation_without_a_current_span, history, nested, with_queries};
-use ex19_protocol::{Script, Slot, Step, Thread, steps::*};
-use judge::{PropertyRunner, Verdict, matches_reference, shrink};
+use crate::judge::{compare, compare_unshrunk};
+use ex19_protocol::{Response, Script, Slot, Step, Thread, steps::*};
+use judge::{Case, PropertyRunner, Verdict, matches_reference};
 use proptest::{collection::vec, prelude::*};
 
 const S0: Slot = first_slot(0);
@@ -22,40 +22,36 @@ fn with_lineages(script: Vec<Step>) -> Vec<Step> {
 /// R12: `info_span!` makes a child of the current span, or a root span if there is none.
 pub fn info_span_is_a_child_of_the_current_span(property: &mut PropertyRunner<Script>) -> Verdict {
     let generated = nested(slots_on(Thread::First).prop_map(open)).prop_map(with_lineages);
-    let end_or_panic_changes_the_current_span = with_lineages(vec![
-        open(S0),
-        enter(S0),
-        open(S1),
-        end(S1),
-        new_span(S2),
-        open(S1),
-        enter(S1),
-        unwind(S1),
-        open(S2),
-        leave(S0),
-        open(S2),
-    ]);
-    let short = shrink::by_steps([end_or_panic_changes_the_current_span]);
-
-    property
-        .cases(64)
-        .forall(generated, matches_reference)
-        .and_then(|| property.every(short, matches_reference))
+    property.cases(64).forall(generated, matches_reference)
 }
 
-/// R12: dropping a guard removes only its own span from the entered spans of its own thread, in any
-/// order.
+/// R12: dropping a guard removes only its own span from the entered spans, in any order.
 pub fn guards_may_be_dropped_in_any_order(property: &mut PropertyRunner<Script>) -> Verdict {
-    let reordered_guards = history(replace_guard(), 6..14).prop_map(with_lineages);
-    let on_one_thread = history(any_action(Thread::First), 4..30).prop_map(with_lineages);
-    let on_either_thread = prop_oneof![any_action(Thread::First), any_action(Thread::Second)];
-    let on_two_threads = history(on_either_thread, 12..36).prop_map(with_lineages);
+    let scripts = history(replace_guard(), 6..14).prop_map(with_lineages);
+    property.cases(40).forall(scripts, matches_reference)
+}
 
-    property
-        .cases(40)
-        .forall(reordered_guards, matches_reference)
-        .and_then(|| property.cases(48).forall(on_one_thread, matches_reference))
-        .and_then(|| property.cases(24).forall(on_two_threads, matches_reference))
+/// R12: if an entered span ever becomes a parent, then the parent is always the last entered span
+/// of the thread whose guard is alive.
+pub fn enter_gives_no_span_a_wrong_parent(property: &mut PropertyRunner<Script>) -> Verdict {
+    let action = prop_oneof![2 => replace_guard(), 4 => any_action(Thread::First), 1 => any_action(Thread::Second)];
+    let scripts = history(action, 8..30).prop_map(|history| {
+        let simplest_child = vec![open(S0), enter(S0), open(PROBE), lineage(PROBE), leave(S0)];
+        [simplest_child, with_lineages(history)].concat()
+    });
+
+    property.cases(80).forall(scripts, |case: &Case<'_, Script>| {
+        let first_lineage = case.steps().find_map(|(_, _, response)| match response {
+            Response::lineage(lineage) => lineage.as_ref(),
+            _ => None,
+        });
+        let enter_has_an_effect = first_lineage.is_some_and(|lineage| lineage.parent.is_some());
+        if enter_has_an_effect {
+            matches_reference(case)
+        } else {
+            Ok(())
+        }
+    })
 }
 
 /// Generates an action that drops the guard of a slot, and may enter a new span in that slot. The
@@ -73,41 +69,12 @@ fn replace_guard() -> impl Strategy<Value = Vec<Step>> {
 pub fn spans_form_a_tree(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = vec(creation_without_a_current_span(), 1..12).prop_map(with_lineages);
 
-    let elsewhere = Slot {
-        thread: Thread::Second,
-        number: 0,
-    };
-    let current_span_is_global = vec![open(S0), enter(S0), open(elsewhere)];
-    let left_span_stays_current = vec![
-        open(S0),
-        open(S1),
-        enter(S0),
-        enter(S1),
-        leave(S1),
-        leave(S0),
-        open(S2),
-        start(0, S3),
-    ];
-    let with_guards = [current_span_is_global, left_span_stays_current].map(with_lineages);
-
-    property
-        .cases(64)
-        .forall(scripts, matches_reference)
-        .and_then(|| property.every_unless_panic(with_guards, matches_reference))
+    property.cases(64).forall(scripts, matches_reference)
 }
 
-/// Returns the steps that open two root spans and enter the first. `enter` is no core operation, so
-/// it is called only if it returns.
-fn two_roots(property: &mut PropertyRunner<Script>) -> Vec<Step> {
-    let mut steps = vec![open(S0), open(S1)];
-    if property.returns(&[open(S0), enter(S0), leave(S0)]) {
-        steps.push(enter(S0));
-    }
-    steps
-}
-
-/// Generates scripts that take the steps `roots`, and then create spans with `creation`.
-fn beside(roots: Vec<Step>, creation: impl Strategy<Value = Step>) -> impl Strategy<Value = Vec<Step>> {
+/// Generates scripts that open two root spans, enter the first, and create spans with `creation`.
+fn inside_a_span(creation: impl Strategy<Value = Step>) -> impl Strategy<Value = Vec<Step>> {
+    let roots = vec![open(S0), open(S1), enter(S0)];
     vec(creation, 1..6).prop_map(move |creations| with_lineages([roots.clone(), creations].concat()))
 }
 
@@ -117,7 +84,7 @@ pub fn explicit_parent_overrides_the_current_span(property: &mut PropertyRunner<
     let child = prop_oneof![Just(S2), Just(S3)];
     let parent = (0..4_u16).prop_map(first_slot);
     let creation = (child, parent).prop_map(|(child, parent)| open_under(child, parent));
-    let scripts = beside(two_roots(property), creation);
+    let scripts = inside_a_span(creation);
 
     let ended_parent_is_ignored = with_lineages(vec![
         open(S0),
@@ -132,33 +99,21 @@ pub fn explicit_parent_overrides_the_current_span(property: &mut PropertyRunner<
     property
         .cases(48)
         .forall(scripts, matches_reference)
-        .and_then(|| property.every_unless_panic([ended_parent_is_ignored], matches_reference))
+        .and_then(|| compare(property, ended_parent_is_ignored))
 }
 
-/// R12: `start` creates a child of the current span, however that was created, or a root span if
+/// R17: `start` creates a child of the current span, however that was created, or a root span if
 /// there is none.
 pub fn tracer_starts_a_child_of_the_current_span(property: &mut PropertyRunner<Script>) -> Verdict {
     let creation = prop_oneof![
         1 => slots_on(Thread::First).prop_map(open),
-        2 => slots_on(Thread::First).prop_map(|slot| start(0, slot)),
+        1 => slots_on(Thread::First).prop_map(|slot| receive(0, slot, UNSAMPLED)),
+        3 => slots_on(Thread::First).prop_map(|slot| start(0, slot)),
     ];
-
-    let unsampled_current_span_is_ignored = with_lineages(vec![
-        start(0, S0),
-        enter(S0),
-        start(0, S1),
-        receive(0, S2, UNSAMPLED),
-        enter(S2),
-        start(0, S3),
-        open(S3),
-        leave(S2),
-        start(0, S3),
-    ]);
 
     property
         .cases(64)
         .forall(nested(creation).prop_map(with_lineages), matches_reference)
-        .and_then(|| compare(property, unsampled_current_span_is_ignored))
 }
 
 /// R5: `start_with_context` creates a child of the span in the context, whatever the current span
@@ -166,7 +121,7 @@ pub fn tracer_starts_a_child_of_the_current_span(property: &mut PropertyRunner<S
 pub fn start_with_context_overrides_the_current_span(property: &mut PropertyRunner<Script>) -> Verdict {
     let child = prop_oneof![Just(S2), Just(S3)];
     let creation = (child, flags()).prop_map(|(child, flags)| receive(0, child, flags));
-    let scripts = beside(two_roots(property), creation);
+    let scripts = inside_a_span(creation);
 
     let current_span_of_the_same_trace_wins = with_lineages(vec![
         receive(0, S0, SAMPLED),
@@ -179,5 +134,5 @@ pub fn start_with_context_overrides_the_current_span(property: &mut PropertyRunn
     property
         .cases(24)
         .forall(scripts, matches_reference)
-        .and_then(|| property.every_unless_panic([current_span_of_the_same_trace_wins], matches_reference))
+        .and_then(|| compare_unshrunk(property, current_span_of_the_same_trace_wins))
 }

@@ -1,7 +1,7 @@
 //! Checks of `percentile`, which may follow any usual definition. All scripts use one histogram.
 
-use crate::judge::histogram_steps::{HISTOGRAM_RULE, percentile_of_a, record_in_a, values_of_a};
-use crate::judge::{ends_with, naming};
+use crate::judge::ends_with;
+use crate::judge::histogram_steps::{percentile_of_a, record_in_a, values_of_a};
 use ex19_protocol::{Response, Script, Step, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure, with_suffix};
 use proptest::{collection::vec, prelude::*};
@@ -15,7 +15,7 @@ const RELATIVE_SLACK: f64 = 1e-10;
 pub fn percentile_loses_no_value(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = vec![record_many(2), race_percentile(3.0, Schedule::default()), values_of_a()];
     let has_all_values = ends_with(Response::values(vec![1.0, 2.0, 3.0]));
-    property.races(vec![script], naming(HISTOGRAM_RULE, has_all_values))
+    property.races(vec![script], has_all_values)
 }
 
 /// R10: `percentile` is `None` without values, the minimum at 0, the maximum at 100, and otherwise

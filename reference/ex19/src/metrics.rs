@@ -70,13 +70,17 @@ impl Histogram {
 
     /// All values, in the order in which they were recorded.
     pub async fn values(&self) -> Vec<f64> {
+        self.snapshot()
+    }
+
+    fn snapshot(&self) -> Vec<f64> {
         lock(&self.values).clone()
     }
 
     /// Returns the nearest-rank percentile: the smallest value that is greater than or equal to at
     /// least `p` percent of the values. Returns `None` if the histogram is empty.
     pub async fn percentile(&self, p: f64) -> Option<f64> {
-        let mut values = self.values().await;
+        let mut values = self.snapshot();
         values.sort_by(f64::total_cmp);
         let last = values.len().checked_sub(1)?;
         // The cast saturates, so a negative `p` selects the smallest value.

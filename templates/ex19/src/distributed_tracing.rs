@@ -421,7 +421,7 @@ impl Histogram {
 // Optional extensions. You may leave them unwritten, or delete them.
 
 impl TracerProvider {
-    /// Returns once the exporters have received all spans that had ended (R14).
+    /// Returns once the exporters have received all spans that had ended (R17).
     pub fn force_flush(&self) {
         todo!()
     }

@@ -7,7 +7,7 @@ use tokio::sync::RwLock;
 static SUBSCRIBER: OnceLock<TracingSubscriber> = OnceLock::new();
 
 thread_local! {
-    static ENTERED: Arc<Mutex<Vec<SpanId>>> = Arc::default();
+    static ENTERED: Arc<Mutex<Vec<SpanContext>>> = Arc::default();
 }
 
 fn layers() -> &'static [Box<dyn Layer>] {
@@ -18,7 +18,7 @@ fn layers() -> &'static [Box<dyn Layer>] {
 }
 
 /// The innermost span entered on this thread.
-pub fn current_span_id() -> Option<SpanId> {
+pub fn current_context() -> Option<SpanContext> {
     ENTERED.with(|stack| stack.lock().unwrap().last().cloned())
 }
 
@@ -51,6 +51,16 @@ pub struct Span {
     pub attributes: HashMap<String, String>,
     pub events: Vec<SpanEvent>,
     pub status: SpanStatus,
+    exporters: Exporters,
+}
+
+#[derive(Clone, Default)]
+struct Exporters(Arc<Vec<Box<dyn SpanExporter>>>);
+
+impl std::fmt::Debug for Exporters {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(f, "{} exporters", self.0.len())
+    }
 }
 
 #[derive(Clone, Debug)]
@@ -80,6 +90,7 @@ impl Span {
             attributes: HashMap::new(),
             events: Vec::new(),
             status: SpanStatus::Unset,
+            exporters: Exporters::default(),
         };
         for layer in layers() {
             layer.on_new_span(&span);
@@ -89,7 +100,7 @@ impl Span {
 
     pub fn enter(&self) -> SpanGuard {
         let stack = ENTERED.with(Arc::clone);
-        stack.lock().unwrap().push(self.span_id.clone());
+        stack.lock().unwrap().push(SpanContext::from_span(self));
         SpanGuard {
             span_id: self.span_id.clone(),
             stack,
@@ -118,6 +129,9 @@ impl Span {
             for layer in layers() {
                 layer.on_close(self);
             }
+            for exporter in std::mem::take(&mut self.exporters).0.iter() {
+                let _ = exporter.export(vec![self.clone()]);
+            }
         }
     }
 
@@ -128,13 +142,13 @@ impl Span {
 
 pub struct SpanGuard {
     span_id: SpanId,
-    stack: Arc<Mutex<Vec<SpanId>>>,
+    stack: Arc<Mutex<Vec<SpanContext>>>,
 }
 
 impl Drop for SpanGuard {
     fn drop(&mut self) {
         let mut stack = self.stack.lock().unwrap();
-        if let Some(position) = stack.iter().rposition(|id| *id == self.span_id) {
+        if let Some(position) = stack.iter().rposition(|it| it.span_id == self.span_id) {
             stack.remove(position);
         }
     }
@@ -168,7 +182,10 @@ impl Default for Trace {
 #[macro_export]
 macro_rules! info_span {
     ($name:expr) => {
-        $crate::Span::new($name, $crate::TraceId::generate(), None)
+        match $crate::current_context() {
+            Some(parent) => $crate::Span::new($name, parent.trace_id, Some(parent.span_id)),
+            None => $crate::Span::new($name, $crate::TraceId::generate(), None),
+        }
     };
     ($name:expr, $parent:expr) => {{
         let parent = &$parent;
@@ -203,7 +220,7 @@ impl TracingSubscriber {
 }
 
 pub struct TracerProvider {
-    exporters: Vec<Box<dyn SpanExporter>>,
+    exporters: Exporters,
 }
 
 pub struct TracerProviderBuilder {
@@ -245,29 +262,26 @@ impl TracerProviderBuilder {
 
     pub fn build(self) -> TracerProvider {
         TracerProvider {
-            exporters: self.exporters,
+            exporters: Exporters(Arc::new(self.exporters)),
         }
     }
 }
 
 impl Tracer<'_> {
     pub fn start(&self, name: &str) -> Span {
-        info_span!(name)
+        self.attach(info_span!(name))
     }
 
     pub fn start_with_context(&self, name: &str, ctx: &SpanContext) -> Span {
-        info_span!(name, ctx)
+        self.attach(info_span!(name, ctx))
     }
 
-    /// Ends the span and offers it to every exporter, even if one fails.
-    pub fn finish(&self, mut span: Span) -> Result<(), ExportError> {
-        span.set_attribute("otel.scope.name", &self.name);
-        span.end();
-        let mut result = Ok(());
-        for exporter in &self.provider.exporters {
-            result = result.and(exporter.export(vec![span.clone()]));
-        }
-        result
+    /// Makes `end` offer the span to every exporter.
+    fn attach(&self, mut span: Span) -> Span {
+        span.attributes
+            .insert("otel.scope.name".into(), self.name.clone());
+        span.exporters = self.provider.exporters.clone();
+        span
     }
 }
 
