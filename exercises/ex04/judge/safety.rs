@@ -2,14 +2,14 @@
 //! wrong.
 
 use ex04_protocol::State::{Alive, Dead, Left, Suspect};
-use ex04_protocol::{Answers, INTERVAL, Peer, Response, SELF, Script, Step, steps::*};
+use ex04_protocol::{Answers, INTERVAL, Peer, SELF, Script, Step, steps::*};
 use judge::{Epilogue, PropertyRunner, Verdict, shrink};
 
 use crate::judge::histories::{peer_histories, short_timeouts, unordered_updates, updates_that_add_nobody};
-use crate::judge::messages::{alive, all_in, report, silence, state_of, update, watch};
+use crate::judge::messages::{alive, all_in, report, silence, update, watch};
 use crate::judge::model::holds_only_safe_records;
 use crate::judge::progress::some_probe;
-use crate::judge::scenario::{Scenario, play};
+use crate::judge::scenario::Scenario;
 use crate::judge::{P1, P2, P3};
 
 /// Enough rounds for a silent peer to be suspected, or for a short suspicion or retention to end.
@@ -38,18 +38,7 @@ pub fn stale_updates_never_replace_newer_ones(property: &mut PropertyRunner<Scri
     });
     verdict
         .and_then(|| property.every(shrink::never(probe_overwrites_a_death()), holds_only_safe_records))
-        .and_then(|| play(property, vec![later_death_is_ignored()]))
         .and_then(|| property.burst(&many_deaths(), holds_only_safe_records))
-}
-
-/// Returns a scenario in which an `Alive` lies between two deaths. The model leaves this case open,
-/// because a design for which death is final need not record the second death.
-fn later_death_is_ignored() -> Scenario {
-    let is_dead =
-        |response: &Response| matches!(response, Response::members(members) if state_of(members, P2) == Some(Dead));
-    Scenario::with_peers(2)
-        .then([report(P2, Dead, 1), report(P2, Dead, 3), report(P2, Alive, 2)])
-        .expect(members(), "p2 is Dead", is_dead)
 }
 
 /// Returns scripts in which p1 dies or leaves while its probe is pending, before or after the direct
