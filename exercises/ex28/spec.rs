@@ -52,6 +52,12 @@ fn test_crdt_counter_value() {
     assert_eq!(counter(&[(1, 3), (2, 4)]).value(), 7);
 }
 
+/// R3: a merge brings the increments of another node.
+#[test]
+fn test_crdt_counter_merge() {
+    assert_eq!(merged(&counter(&[(1, 2)]), &counter(&[(2, 1)])).value(), 3);
+}
+
 /// R3: merging is commutative.
 #[test]
 fn crdt_merge_commutative() {

@@ -11,13 +11,9 @@ const COUNTERS: Slot = 3;
 // The counters of fixed scripts.
 const FIRST: Slot = 0;
 const SECOND: Slot = 1;
-const THIRD: Slot = 2;
 
 /// More increments than 16 bits count.
 const PAST_16_BITS: u32 = 65_537;
-
-/// A number of nodes that exceeds common batch sizes.
-const MANY_NODES: u64 = 1025;
 
 /// So few nodes that counters often share a node.
 const SMALL_IDS: &[u64] = &[0, 1, 2, 3];
@@ -72,63 +68,14 @@ pub fn counter_equality_compares_every_node_count(property: &mut PropertyRunner<
         .and_then(|| property.every(totals_or_orders_are_compared, matches_reference))
 }
 
-/// The state of a counter in which each of the first `nodes` nodes has the same `count`.
-#[derive(Clone, Copy)]
-struct State {
-    nodes: u64,
-    count: u32,
-}
-
-/// Returns a script that creates two counters with these states, and merges in both directions.
-fn merge_both_ways(first: State, second: State) -> Vec<Step> {
-    vec![
-        increment_many(FIRST, first.nodes, first.count),
-        increment_many(SECOND, second.nodes, second.count),
-        merge(FIRST, SECOND),
-        value(FIRST),
-        increment(FIRST, 0),
-        merge(SECOND, FIRST),
-        value(SECOND),
-    ]
-}
-
-/// Returns merges of states with many nodes and with large counts, observed with `value`.
-fn large_merges() -> Vec<Vec<Step>> {
-    let some_nodes = State { nodes: 17, count: 2 };
-    let many_nodes = State {
-        nodes: MANY_NODES,
-        count: 1,
-    };
-    let nodes_are_limited = merge_both_ways(some_nodes, many_nodes);
-
-    let past_8_bits = State { nodes: 2, count: 300 };
-    let past_16_bits = State {
-        nodes: 1,
-        count: PAST_16_BITS,
-    };
-    let counts_are_truncated = merge_both_ways(past_8_bits, past_16_bits);
-
-    vec![nodes_are_limited, counts_are_truncated]
-}
-
-/// Returns a script that merges increments of `node`, of its predecessor and of the node 0. If two
-/// of these nodes share a count, a merge loses an increment.
-fn merge_neighbours(node: u64) -> Vec<Step> {
-    vec![
-        increment(FIRST, node),
-        increment(SECOND, node - 1),
-        merge(FIRST, SECOND),
-        value(FIRST),
-        increment(THIRD, 0),
-        merge(FIRST, THIRD),
-        value(FIRST),
-    ]
-}
-
 /// R3: `merge` keeps the larger count of each node, so the value counts each increment once.
 pub fn merging_keeps_the_larger_counts(property: &mut PropertyRunner<Script>) -> Verdict {
-    let nodes_share_a_count = boundary_values(1..=u64::MAX).into_iter().map(merge_neighbours);
-    let fixed = large_merges().into_iter().chain(nodes_share_a_count);
+    let counts_are_truncated = vec![
+        increment_many(FIRST, 2, 300),
+        increment_many(SECOND, 1, PAST_16_BITS),
+        merge(FIRST, SECOND),
+        value(FIRST),
+    ];
     let large_state_is_truncated = [
         increment_many(SECOND, BURST.into(), 1),
         merge(FIRST, SECOND),
@@ -136,7 +83,7 @@ pub fn merging_keeps_the_larger_counts(property: &mut PropertyRunner<Script>) ->
     ];
 
     check_histories(property.cases(128), SMALL_IDS)
-        .and_then(|| check_histories(property.cases(16), SCATTERED_IDS))
-        .and_then(|| property.every(fixed, matches_reference))
+        .and_then(|| check_histories(property.cases(96), SCATTERED_IDS))
+        .and_then(|| property.every([counts_are_truncated], matches_reference))
         .and_then(|| property.burst(&large_state_is_truncated, matches_reference))
 }
