@@ -13,12 +13,18 @@ use moulinette_submission::load::Sources;
 struct Function {
     /// The function's name, as `Type::method` or `function`.
     name: String,
+    /// The name as `Trait::method`, if the function belongs to a trait.
+    name_in_trait: Option<String>,
     /// The byte range of the body, braces included.
     body: Range<usize>,
     returns_impl_trait: bool,
 }
 
 impl Function {
+    fn names(&self) -> impl Iterator<Item = &String> {
+        std::iter::once(&self.name).chain(&self.name_in_trait)
+    }
+
     /// Returns the source of a body that panics, to replace the function's body. `text` is the
     /// source file that contains the function.
     fn stub(&self, text: &str) -> String {
@@ -38,7 +44,7 @@ pub(super) fn names(sources: &Sources) -> BTreeSet<String> {
     let mut names = BTreeSet::new();
     for text in sources.files.values() {
         for function in functions(text) {
-            names.insert(function.name);
+            names.extend(function.names().cloned());
         }
     }
     names
@@ -59,19 +65,24 @@ pub(super) fn changed_names(original: &Sources, changed: &Sources) -> BTreeSet<S
                 old.name == new.name && old_text[old.body.clone()] == new_text[new.body.clone()]
             };
             if !old_functions.iter().any(is_same) {
-                names.insert(new.name);
+                names.extend(new.names().cloned());
             }
         }
     }
     names
 }
 
-/// Returns the names of the functions that have a `todo!` in `starter`.
-pub(super) fn left_to_student(starter: &Sources) -> BTreeSet<String> {
+/// Returns the names of the functions that have a `todo!` in `starter`, apart from the functions
+/// with a name that `is_listed`.
+pub(super) fn left_to_student(
+    starter: &Sources,
+    is_listed: impl Fn(&String) -> bool,
+) -> BTreeSet<String> {
     let mut names = BTreeSet::new();
     for text in starter.files.values() {
         for function in functions(text) {
-            if text[function.body].contains("todo!") {
+            let has_todo = text[function.body.clone()].contains("todo!");
+            if has_todo && !function.names().any(&is_listed) {
                 names.insert(function.name);
             }
         }
@@ -85,7 +96,7 @@ pub(super) fn stub(sources: &Sources, unwritten: &BTreeSet<String>) -> Sources {
     for text in stubbed.files.values_mut() {
         // From the end, so that an edit does not move the bodies that are still to come.
         for function in functions(text).into_iter().rev() {
-            if unwritten.contains(&function.name) {
+            if function.names().any(|name| unwritten.contains(name)) {
                 let stub = function.stub(text);
                 text.replace_range(function.body, &stub);
             }
@@ -112,6 +123,7 @@ fn functions(text: &str) -> Vec<Function> {
         let (_, output) = signature.split_once("->").unwrap_or_default();
         functions.push(Function {
             name,
+            name_in_trait: of_trait.map(|owner| join(&owner, &item.name)),
             body,
             returns_impl_trait: words(output).any(|word| word == "impl"),
         });
@@ -142,8 +154,7 @@ mod tests {
                 pub fn iter(&self) -> impl Iterator { 4..5 } } }
             impl Display for Id { fn fmt(&self) { 7; } }";
 
-        let mut unwritten = left_to_student(&sources(&starter));
-        unwritten.remove("Log::push");
+        let unwritten = left_to_student(&sources(&starter), |name| name == "Log::push");
         let stubbed = stub(&sources(solution), &unwritten);
 
         let stub = |name: &str| format!("{{ todo!(\"`{name}` is unwritten\") }}");

@@ -50,9 +50,12 @@ pub(super) fn cases<'p>(course: &Course, package: &'p Package) -> Vec<VerifyCase
 
 /// Returns the names of all side functions, including the functions that only public checks call.
 pub(super) fn list(course: &Course, package: &Package) -> BTreeSet<String> {
-    let mut names = core_api::left_to_student(&starter(course, package));
-    names.extend(package.exercise.side.keys().cloned());
-    names.retain(|name| !package.exercise.core.contains(name));
+    let exercise = &package.exercise;
+    let is_listed =
+        |name: &String| exercise.core.contains(name) || exercise.side.contains_key(name);
+
+    let mut names = core_api::left_to_student(&starter(course, package), is_listed);
+    names.extend(exercise.side.keys().cloned());
     names
 }
 

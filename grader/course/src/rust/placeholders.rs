@@ -11,8 +11,8 @@ use super::tokens::{Tokens, with_lexer};
 /// The words that may stand before a placeholder, as in `return Ok(std::todo!())`.
 const WRAPPERS: [&str; 5] = ["return", "Ok", "Some", "std", "core"];
 
-/// Returns the functions of a crate that are placeholders, as `Type::method` or `function`. `files`
-/// has the text of each Rust file by its path.
+/// Returns the functions of a crate that are placeholders, as `Type::method` or `function`. The
+/// method of a trait is also listed as `Trait::method`. `files` has the text of each Rust file.
 ///
 /// A name that is defined several times counts only if every definition is a placeholder, because a
 /// crate may still hold an unused file of its starter. A crate with its own macro `todo` or
@@ -27,7 +27,7 @@ pub fn find(files: &BTreeMap<String, String>) -> BTreeSet<String> {
             }
 
             let items = items::of_tokens(&tokens, Cfg::host());
-            add_definitions(text, &items, "", &mut definitions);
+            add_definitions(text, &items, &[""], &mut definitions);
         }
 
         definitions.retain(|_, is_placeholder| *is_placeholder);
@@ -36,23 +36,28 @@ pub fn find(files: &BTreeMap<String, String>) -> BTreeSet<String> {
 }
 
 /// Records for each function among `items` whether all definitions of its name are placeholders.
-/// `owner` is the type that `items` belong to, or is empty.
+/// `owners` has the type and the trait that `items` belong to, or an empty name.
 fn add_definitions(
     text: &str,
     items: &[Item],
-    owner: &str,
+    owners: &[&str],
     definitions: &mut BTreeMap<String, bool>,
 ) {
     for item in items.iter().filter(|item| !item.is_test) {
-        let inner_owner = item.owner_name().unwrap_or_default();
-        add_definitions(text, &item.children, inner_owner, definitions);
+        let mut inner_owners = vec![item.owner_name().unwrap_or_default()];
+        inner_owners.extend(item.trait_name.as_deref());
+        add_definitions(text, &item.children, &inner_owners, definitions);
 
         if item.keyword == "fn"
             && let Some(body) = item.body.clone()
         {
-            let name = join(owner, &item.name);
-            let are_all_placeholders = definitions.entry(name).or_insert(true);
-            *are_all_placeholders &= is_placeholder(&Tokens::read(&text[body]));
+            let body = &text[body];
+            let is_stub = is_placeholder(&Tokens::read(body)) || is_placeholder_iterator(body);
+            for owner in owners {
+                let are_all_placeholders =
+                    definitions.entry(join(owner, &item.name)).or_insert(true);
+                *are_all_placeholders &= is_stub;
+            }
         }
     }
 }
@@ -81,6 +86,12 @@ fn is_placeholder(body: &Tokens) -> bool {
     let is_macro_call = is_macro_name(body, at) && body.punct(at + 1, '!');
     let arguments = at + 2;
     is_macro_call && !may_return(body, arguments..body.after(arguments))
+}
+
+/// Returns whether `body` is the usual placeholder of a function that returns `impl Iterator`.
+fn is_placeholder_iterator(body: &str) -> bool {
+    let code: String = body.split_whitespace().collect();
+    code.replace("std::", "") == "{iter::from_fn(||todo!())}"
 }
 
 /// Returns the next token, if the token `at` is an opening bracket, a part of `::` or a wrapper.
@@ -129,6 +140,7 @@ mod tests {
             ("let _: u8 = n.into(); drop((a, b)); todo!()", true),
             ("todo!(); std::iter::empty()", true),
             ("_ = a; let _b = b; return Ok(::core::todo!());", true),
+            ("iter::from_fn(|| todo!())", true),
             ("", false),
             ("return; todo!()", false),
             ("todo!(\"{}\", self.get(n)?)", false),
@@ -140,6 +152,13 @@ mod tests {
             let found = names(&format!("impl<T> Log<T> {{ fn cut() {{ {body} }} }}"));
             assert_eq!(found == ["Log::cut"], expected, "{body}");
         }
+    }
+
+    #[test]
+    fn method_is_also_named_by_its_trait() {
+        let found = names("impl Store for Log { fn cut() { todo!() } }");
+
+        assert_eq!(found, ["Log::cut", "Store::cut"]);
     }
 
     #[test]
