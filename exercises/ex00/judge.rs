@@ -24,7 +24,7 @@ mod model;
 mod order;
 mod scenarios;
 
-use ex00_protocol::{Script, Slot, Step, steps::*};
+use ex00_protocol::{Script, Slot, steps::*};
 use judge::{PropertyRunner, Verdict, matches_reference};
 use proptest::prelude::*;
 
