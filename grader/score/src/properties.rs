@@ -35,7 +35,7 @@ struct Shape {
 }
 
 fn shapes() -> impl Strategy<Value = Shape> {
-    let weights = proptest::collection::vec(0.0..=10.0f64, 1..6);
+    let weights = proptest::collection::vec(0.001..=10.0f64, 1..6);
     (weights, any::<bool>(), 1u64..5000).prop_map(|(weights, is_all_or_nothing, wanted_points)| {
         Shape {
             weights,

@@ -4,6 +4,7 @@
 //! were worth more than another test, a student could raise the mark by breaking that other test.
 //! The cheapest test is never worth more than a real failure, under any rubric.
 
+use std::collections::BTreeMap;
 use std::mem;
 
 use crate::criteria::{self, Hand};
@@ -30,11 +31,11 @@ pub(crate) fn move_to_cheapest(
         return;
     };
 
-    // The other failed checks stay failed, whichever test is charged.
-    let mut failed = Vec::new();
+    // The other failed checks keep their verdicts, whichever test is charged.
+    let mut failed = BTreeMap::new();
     for (index, check) in checks.iter().enumerate() {
         if index != stand_in && !check.verdict.is_pass() {
-            failed.push(&check.id);
+            failed.insert(&check.id, check.verdict);
         }
     }
     let findings = criteria::count_findings(checks);
@@ -42,10 +43,10 @@ pub(crate) fn move_to_cheapest(
     // Returns the exercise's points if the compile error is counted against the test `charged`.
     let points_if_failed = |charged: &CheckId| {
         let verdict_of = |id: &CheckId| {
-            if id == charged || failed.contains(&id) {
+            if id == charged {
                 Verdict::Failed
             } else {
-                Verdict::Passed
+                failed.get(id).copied().unwrap_or(Verdict::Passed)
             }
         };
         criteria::points_before_penalties(result.rubric, hand, verdict_of, &findings)
