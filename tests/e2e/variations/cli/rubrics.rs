@@ -169,7 +169,8 @@ fn a_class_is_marked_out_of_20_and_hidden_results_wait_for_the_due_date() {
 fn rubric_check_explains_caps_and_warns_of_a_budget_without_needs() {
     let folder = scratch();
     let rubric = fs::read_to_string(repository().join("rubrics/ex00.toml")).unwrap();
-    let edited = format!("critical_cap = 40\nbudget_needs.'budget/merge-growth' = []\n{rubric}");
+    let rubric = rubric.replace(r#"merge-growth" = ["I1"]"#, r#"merge-growth" = []"#);
+    let edited = format!("critical_cap = 40\n{rubric}");
     fs::write(folder.path().join("ex00.toml"), edited).unwrap();
 
     let checked = run(folder.path(), "rubric check .").expect(0);
