@@ -275,6 +275,7 @@ impl<'a> Model<'a> {
         // By log matching, a log that ends in the leader's term is a prefix of the leader's log.
         if let Some(last) = after.last()
             && last.term == request.term
+            && stored_count == request.entries.len()
         {
             last_matching = last_matching.max(last.index);
         }

@@ -109,11 +109,13 @@ fn alternating_leaders(len: u32, gap: u64) -> Vec<Step> {
     steps.extend(vec![own_command(second, len); 3]);
 
     let mismatching_probe = third_leader().after(Position::new(3, third));
+    let older_term_probe = third_leader().after(Position::new(2, first));
     let distant_probe = third_leader().after(Position::new(9, third));
     let matching_probe = third_leader().after(shared_entry);
     let repair = third_leader().after(shared_entry).with_commands(&[first, third], len);
     let late_request = third_leader().with_commands(&[first], len);
-    steps.extend([mismatching_probe, distant_probe, matching_probe, repair, late_request].map(Request::step));
+    steps.extend([mismatching_probe, older_term_probe, distant_probe].map(Request::step));
+    steps.extend([matching_probe, repair, late_request].map(Request::step));
 
     let stale_request = Request::of_term(third)
         .after(Position::new(3, third))
