@@ -109,3 +109,34 @@ async fn answer(mut stream: TcpStream, status: u16) -> io::Result<()> {
     let answer = format!("HTTP/1.1 {status} Answer\r\nAge: 200\r\nContent-Length: 0\r\nConnection: close\r\n\r\n");
     stream.write_all(answer.as_bytes()).await
 }
+
+#[cfg(test)]
+mod tests {
+    use std::io::{Read, Write};
+    use std::net::TcpStream;
+
+    use super::*;
+
+    fn asked(address: &str, path: &str) -> io::Result<String> {
+        let mut stream = TcpStream::connect(address)?;
+        stream.write_all(format!("GET {path} HTTP/1.1\r\nHost: {address}\r\n\r\n").as_bytes())?;
+        let mut answer = String::new();
+        stream.read_to_string(&mut answer)?;
+        Ok(answer.split(' ').nth(1).unwrap_or_default().to_owned())
+    }
+
+    #[test]
+    fn a_server_restarts_at_the_same_address() {
+        let mut servers = Servers::default();
+        let address = servers.address(0);
+        assert!(asked(&address, "/health").is_err());
+        for status in [200, 503] {
+            servers.open(0, status);
+            assert_eq!(servers.address(0), address);
+            assert_eq!(asked(&address, "/health").expect("it is open"), status.to_string());
+            assert_eq!(asked(&address, "/").expect("it is open"), "404");
+            servers.stop(0);
+            assert!(TcpStream::connect(&address).is_err());
+        }
+    }
+}
