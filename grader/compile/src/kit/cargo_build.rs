@@ -300,12 +300,14 @@ impl Build<'_> {
             command.args(["-p", &reference.repr]);
         }
 
+        // A program that is not named, such as `ID-offered`, only takes part in resolving features.
+        command.args(["-p", &format!("{id}-offered")]);
         if self.product == Product::GeneralCrates {
-            // Without `--bins`, the judge and `ID-offered` only take part in resolving features.
-            command.args(["-p", &format!("{id}-offered")]);
             command.args(["-p", &format!("{id}-wanted")]);
         } else {
-            command.arg("--bins");
+            for program in self.programs(metadata) {
+                command.args(["--bin", program]);
+            }
         }
 
         // In a quick build of the judge, only the packages whose speed can change a verdict stay
@@ -320,6 +322,24 @@ impl Build<'_> {
         command.args(["--target", self.toolchain.host()]);
         cargo::set_target_directory(&mut command, self.target);
         command
+    }
+
+    /// Returns the names of the programs of a plain kit: the judge, or else the programs of a
+    /// reference whose build script must run.
+    fn programs<'m>(&self, metadata: &'m Metadata) -> Vec<&'m str> {
+        let checks = format!("{}-checks", self.exercise);
+        let package = if self.has_judge {
+            metadata.packages.iter().find(|it| *it.name == checks)
+        } else {
+            self.reference(metadata).map(|id| &metadata[id])
+        };
+
+        // Like `--bins`, leave out a program that needs further features.
+        let targets = package.into_iter().flat_map(|it| &it.targets);
+        targets
+            .filter(|it| it.is_bin() && it.required_features.is_empty())
+            .map(|it| it.name.as_str())
+            .collect()
     }
 
     /// Returns a cargo command for the workspace. Its compiler flags also select the dependencies

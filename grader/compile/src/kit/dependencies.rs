@@ -5,7 +5,7 @@
 use toml::Table;
 
 use moulinette_course::Course;
-use moulinette_course::config::crates::{GENERAL_FOLDER, extra_folder};
+use moulinette_course::config::crates::{self, GENERAL_FOLDER, extra_folder};
 use moulinette_course::file_path::join;
 use moulinette_course::manifest::{Dependency, DependencyKind, Manifest, table_at};
 use moulinette_course::starters::portable_manifest::PortableManifest;
@@ -45,6 +45,27 @@ pub(super) fn allowed(course: &Course, exercise: &Exercise) -> Manifest {
         }
     }
     allowed
+}
+
+/// Returns a manifest that depends on all the general crates of `exercise`, and with `has_extra` on
+/// its extra crates too.
+///
+/// The crates that the exercise excludes are listed as well, so that all exercises share their
+/// libraries. No crate is built for being listed here.
+pub(super) fn offered(course: &Course, exercise: &Exercise, has_extra: bool) -> Manifest {
+    // The catalog reports an invalid manifest.
+    let mut crates = crates::general(course).unwrap_or_default();
+    crates.retain(|it| it.only_for.is_none());
+    crates.extend(exercise.general_crates.iter().cloned());
+    crates.retain(|it| has_extra || !it.is_extra);
+    let mut offered = general(course, exercise, &crates);
+
+    // The course's build dependencies fix the features of the crates that macros use.
+    let listed = course.manifest_in(GENERAL_FOLDER);
+    if let Some(for_macros) = listed.copy_table(&["build-dependencies"]) {
+        *offered.section("build-dependencies") = for_macros;
+    }
+    offered
 }
 
 /// Returns a manifest that depends on these general or extra `crates` of `exercise`.

@@ -1,13 +1,12 @@
 //! Builds general crates on demand, together with all other libraries of a student's process.
 //!
-//! A general crate can enable further features of serde or tokio, so the crate cannot be linked with
-//! the libraries of the plain kit. Cargo therefore builds a second *set* of libraries. The judge is
-//! a separate process, and stays as it is.
+//! The plain kit's libraries and the wanted crates form a *set*. The judge is a separate process,
+//! and stays as it is.
 //!
-//! Features are always resolved for all the general crates of the exercise, although only the wanted
-//! crates are compiled. All sets thus agree on the libraries that they share: cargo compiles a crate
-//! once, and a larger set gives the same verdicts as a smaller set. A finished set never changes,
-//! because other graders may be reading its files.
+//! Features are always resolved for all the general crates of the exercise, also for the plain kit,
+//! although only the wanted crates are compiled. All sets thus agree on the libraries that they
+//! share: cargo compiles a crate once, and a larger set gives the same verdicts as a smaller set. A
+//! finished set never changes, because other graders may be reading its files.
 //!
 //! A set with an extra crate is built in the sandbox. It shares no file with other builds, and serves
 //! only the submissions that use an extra crate.

@@ -22,7 +22,7 @@ use moulinette_model::exercise::Exercise;
 use moulinette_model::ids::ExerciseId;
 
 /// The version of the kit's layout. Changing this value invalidates all existing kits.
-pub(super) const LAYOUT: &str = "9";
+pub(super) const LAYOUT: &str = "10";
 
 /// Writes the Cargo workspace of the crates `runner` and `judge` into `root`. The files are the
 /// same files from which the kit's cache key is computed.
@@ -46,9 +46,10 @@ pub(super) fn write_runtime(root: &Path, course: &Course) -> Result<(), KitError
 /// members too if cargo must build them. `runtime` names the folder, next to `root`, that has the
 /// runner and judge crates.
 ///
-/// If general crates are `wanted`, the library `wanted` depends on these crates, and the program
-/// `offered` on all the general crates of the exercise. Extra crates are offered only if one of them
-/// is wanted, and the workspace then has neither the judge nor the reference.
+/// The program `offered` depends on all the general crates of the exercise. It is never built, and
+/// only makes cargo resolve the same features in every build. If general crates are `wanted`, the
+/// library `wanted` depends on these crates. Extra crates are offered only if one of them is wanted,
+/// and the workspace then has neither the judge nor the reference.
 pub(super) fn write_exercise(
     root: &Path,
     runtime: &str,
@@ -62,9 +63,9 @@ pub(super) fn write_exercise(
     let protocol = judge_build::protocol_folder(id);
     let is_confined = wanted.iter().any(|it| it.is_extra);
 
-    let mut members = vec!["allowed", "dev"];
+    let mut members = vec!["allowed", "dev", "offered"];
     if !wanted.is_empty() {
-        members.extend(["offered", "wanted"]);
+        members.push("wanted");
     }
     if course.has_judge(id) {
         members.push(if is_confined { &protocol } else { &checks });
@@ -92,14 +93,11 @@ pub(super) fn write_exercise(
     write_empty_package(root, id, "allowed", "lib.rs", allowed)?;
     write_empty_package(root, id, "dev", "lib.rs", dev)?;
 
+    let offered = dependencies::offered(course, exercise, is_confined);
+    write_empty_package(root, id, "offered", "main.rs", offered)?;
+
     if !wanted.is_empty() {
-        let offered = exercise
-            .general_crates
-            .iter()
-            .filter(|it| is_confined || !it.is_extra);
-        let offered = dependencies::general(course, exercise, offered);
         let wanted = dependencies::general(course, exercise, wanted);
-        write_empty_package(root, id, "offered", "main.rs", offered)?;
         write_empty_package(root, id, "wanted", "lib.rs", wanted)?;
     }
     Ok(())
