@@ -22,7 +22,7 @@ use propagation::{Headers, members};
 use recorder::Recorder;
 use runner::collections::VecMap;
 use runner::schedule::{Raced, Schedule};
-use runner::sorting::sort;
+use runner::sorting::{sort, sort_by_key};
 use sampling::ScriptedSampler;
 
 /// The state of one script.
@@ -323,6 +323,7 @@ impl Tracing for Driver {
         for link in &data.links {
             links.push((contexts::remote(&link.context), link.context.trace_state.clone()));
         }
+        sort_by_key(&mut links, |(remote, _)| remote.span.clone());
         Some(links)
     }
 

@@ -474,7 +474,7 @@ runner::protocol! {
         /// Returns the status of a span.
         fn status(span: Slot) -> Option<Status> => "data{span}.status // or that of the exported span";
         /// Returns the context and `trace_state` of each link of a span.
-        fn links(span: Slot) -> Option<Vec<(Remote, String)>> => "data{span}.links // or those of the exported span";
+        fn links(span: Slot) -> Option<Vec<(Remote, String)>> => "data{span}.links // or those of the exported span; sorted";
         /// Returns the IDs of a span.
         fn span_ids(span: Slot) -> Option<Ids> => "data{span}.context // or that of the exported span";
         /// Lets a span with two events last a while, and returns the mistake in its timestamps.

@@ -50,7 +50,7 @@ pub enum Code {
     StillOpen,
     /// A stream ended early, or a response has the wrong content.
     WrongResponse,
-    /// No response came in time.
+    /// Polling for the response gave up.
     NoResponse,
 }
 

@@ -258,8 +258,8 @@ impl Registry for Driver {
         comparisons::if_value(self, &key, relation, value)
     }
 
-    fn if_lease(&mut self, key: String, slot: Slot) -> Result<bool, ErrorKind> {
-        comparisons::if_lease(self, &key, slot)
+    fn if_lease(&mut self, key: String, relation: Relation, slot: Slot) -> Result<bool, ErrorKind> {
+        comparisons::if_lease(self, &key, relation, slot)
     }
 
     fn if_all(&mut self, versions: Vec<(String, u8)>) -> Result<bool, ErrorKind> {

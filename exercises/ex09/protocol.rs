@@ -123,8 +123,8 @@ runner::protocol! {
         /// Like `if_version`, for the value. An absent key is not compared: the statement does
         /// not settle it.
         fn if_value(key: String, relation: Relation, value: Vec<u8>) -> Result<bool, ErrorKind> => "registry.txn(/* if the value of {key:?} is {relation:?} {value:?} put \"/yes\" else put \"/no\" */).await?.succeeded";
-        /// Like `if_version`, for equality with a lease. Skipped if the key or the lease is absent.
-        fn if_lease(key: String, slot: Slot) -> Result<bool, ErrorKind> => "registry.txn(/* if the lease of {key:?} is l{slot} put \"/yes\" else put \"/no\" */).await?.succeeded";
+        /// Like `if_version`, for a lease, with `Equal` or `NotEqual`. Skipped if key or lease is absent.
+        fn if_lease(key: String, relation: Relation, slot: Slot) -> Result<bool, ErrorKind> => "registry.txn(/* if the lease of {key:?} is {relation:?} l{slot} put \"/yes\" else put \"/no\" */).await?.succeeded";
         /// Like `if_version`, for equality with the versions of several keys.
         fn if_all(versions: Vec<(String, u8)>) -> Result<bool, ErrorKind> => "registry.txn(/* if versions are {versions:?} put \"/yes\" else put \"/no\" */).await?.succeeded";
 

@@ -4,9 +4,9 @@ use std::collections::BTreeSet;
 
 use ex04_protocol::State::{Alive, Dead, Left, Suspect};
 use ex04_protocol::{Action, Peer, Response, SELF, SHORT_INTERVAL, Script, Step, Update, steps::*};
-use judge::{Progress, PropertyRunner, Verdict, Violation, ensure, shrink};
+use judge::{Case, Progress, PropertyRunner, Verdict, Violation, ensure, shrink};
 
-use crate::judge::messages::{actions, alive, gossiped, report, silence, update};
+use crate::judge::messages::{actions, alive, announced_incarnation, gossiped, report, silence, update};
 use crate::judge::scenario::{Scenario, play};
 use crate::judge::{P1, P2, P5, P7};
 
@@ -151,11 +151,21 @@ pub fn retransmissions_of_an_update_are_bounded(property: &mut PropertyRunner<Sc
     let expected = format!("{news:?} is no longer gossiped after {ROUNDS} ticks");
     let duplicates_are_news = scenario.never(pass(2), &expected, repeats_the_news);
 
-    let keeps_incarnation = |response: &Response| !gossiped(response).contains(&update(SELF, Alive, 7));
-    let echo_is_refuted = Scenario::with_peers(4)
-        .then([report(SELF, Suspect, 5), sync(vec![update(SELF, Alive, 6)])])
-        .expect(pass(2), "no second refutation", keeps_incarnation);
+    let echo = sync(vec![update(SELF, Alive, 6)]);
+    let echo_is_refuted = Scenario::with_peers(4).then([report(SELF, Suspect, 5), echo, pass(2)]);
 
-    let verdict = play(property, vec![duplicates_are_news, echo_is_refuted]);
+    let verdict = play(property, vec![duplicates_are_news])
+        .and_then(|| property.every(shrink::never([echo_is_refuted.into_script()]), refutes_once));
     property.require_progress(verdict, some_gossip())
+}
+
+/// Requires that the member gossips at most one incarnation of its own above the suspected one, 5.
+fn refutes_once(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let mut incarnations = BTreeSet::new();
+    for (at, _, response) in case.steps() {
+        incarnations.extend(announced_incarnation(response).filter(|incarnation| *incarnation > 5));
+        let actual = format!("the incarnations {incarnations:?}");
+        ensure!(incarnations.len() <= 1, Violation::new(at, "one refutation", actual));
+    }
+    Ok(())
 }

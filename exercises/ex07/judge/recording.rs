@@ -145,8 +145,8 @@ fn record_links(targets: Vec<FixedContext>) -> Vec<Step> {
     Calls::on_builder(calls).then_export(links)
 }
 
-/// R6: links are kept in order.
-pub fn span_records_its_links_in_order(property: &mut PropertyRunner<Script>) -> Verdict {
+/// R6: links are kept, in any order.
+pub fn span_records_its_links(property: &mut PropertyRunner<Script>) -> Verdict {
     let target = prop_oneof![any_context(), context_in(Just(TraceBits::of(1)))];
     let scripts = vec(target, 0..5).prop_map(record_links);
 

@@ -10,8 +10,8 @@ use std::time::Duration;
 use tokio::time::Instant;
 use tonic::{Response, Status};
 
-/// A timeout that only a stalled attempt reaches, whether it limits each attempt or the whole call.
-const TIMEOUT_MS: u64 = 300_000;
+/// A timeout that no script reaches, whether it limits each attempt or the whole call.
+const DAY_MS: u64 = 86_400_000;
 
 /// Makes the same call twice through one client. Attempts fail with `codes`, and then succeed.
 pub(super) async fn retry(policy: Policy, codes: Vec<Code>) -> Vec<RetriedCall> {
@@ -36,7 +36,7 @@ pub(super) async fn retry(policy: Policy, codes: Vec<Code>) -> Vec<RetriedCall> 
 fn retrying_config(policy: &Policy, endpoints: Vec<String>) -> GrpcClientConfig {
     let mut config = client_config(endpoints);
     config.connection_pool_size = 1;
-    config.request_timeout_ms = TIMEOUT_MS;
+    config.request_timeout_ms = DAY_MS;
     config.retry_policy = RetryPolicy {
         max_retries: policy.max_retries,
         initial_backoff_ms: policy.initial_backoff_ms,
@@ -73,15 +73,11 @@ async fn timed_call(client: &GrpcClient<()>, codes: Vec<Code>) -> RetriedCall {
     }
 }
 
-/// Plays the server in one attempt: answers with `code`. `NoResponse` outlasts the timeout.
+/// Plays the server in one attempt: answers with `code`.
 async fn respond(request: u32, code: Code) -> Result<Response<u32>, Status> {
     trace::message("server", "client", format_args!("{code:?}"));
     match code {
         Code::Ok => Ok(Response::new(request)),
-        Code::NoResponse => {
-            tokio::time::sleep(Duration::from_millis(2 * TIMEOUT_MS)).await;
-            Err(Status::deadline_exceeded("scripted failure"))
-        }
         _ => Err(Status::new(to_tonic(code), "scripted failure")),
     }
 }

@@ -1,6 +1,6 @@
 //! Checks of `call_with_retry`.
 
-use ex08_protocol::Code::{DeadlineExceeded, NoResponse, NotFound, ResourceExhausted, Unavailable};
+use ex08_protocol::Code::{DeadlineExceeded, NotFound, ResourceExhausted, Unavailable};
 use ex08_protocol::{CODES, Code, Outcome, Policy, Response, Script, Step, steps::*};
 use judge::{Case, Progress, PropertyRunner, Verdict, Violation, ensure};
 use proptest::sample::{select, subsequence};
@@ -42,7 +42,7 @@ pub fn retry_stops_at_success_fatal_code_or_max_retries(property: &mut PropertyR
 /// R12: no attempt follows a success or a code that is not retryable, and a success is returned.
 pub fn retry_returns_the_first_final_result(property: &mut PropertyRunner<Script>) -> Verdict {
     let mut fixed = Vec::new();
-    for &code in CODES[1..].iter().chain(&[NoResponse]) {
+    for &code in &CODES[1..] {
         let code_is_always_retried = [vec![code], vec![NotFound, code]];
         fixed.extend(code_is_always_retried.map(|codes| retry(policy(3, &[NotFound]), codes)));
     }

@@ -61,10 +61,10 @@ pub(super) fn if_value(driver: &Driver, key: &str, relation: Relation, value: Ve
 }
 
 /// Compares the lease of an existing key with the lease in `slot`.
-pub(super) fn if_lease(driver: &Driver, key: &str, slot: Slot) -> Succeeded {
+pub(super) fn if_lease(driver: &Driver, key: &str, relation: Relation, slot: Slot) -> Succeeded {
     keys::get(driver, key)?;
     let lease = driver.handles.granted(slot).ok_or(ErrorKind::LeaseNotFound)?;
-    choose_branch(driver, vec![equals(key, CompareTarget::Lease(lease))])
+    choose_branch(driver, vec![comparison(key, relation, CompareTarget::Lease(lease))])
 }
 
 /// Compares each key with its given version, in one transaction.

@@ -27,8 +27,12 @@ pub fn transactions_apply_the_right_branch_or_nothing(property: &mut PropertyRun
         write("/a".into(), 1),
         commit(vec![Put("/a".into(), 2), GetPrefixAt("/a".into(), 1)]),
     ];
+    let mut lease_relation_is_ignored = grant_two_leases();
+    lease_relation_is_ignored.push(put_leased("/a".into(), 1, L0));
+    lease_relation_is_ignored.extend([L0, L1].map(|slot| if_lease("/a".into(), Relation::NotEqual, slot)));
+
     let mut fixed = branch_is_applied_in_part();
-    fixed.push(past_read_sees_its_transaction);
+    fixed.extend([past_read_sees_its_transaction, lease_relation_is_ignored]);
     fixed.extend(similar_values().into_iter().map(values_are_not_compared_bytewise));
 
     let invariant = Invariant {
@@ -61,7 +65,7 @@ fn comparisons() -> BoxedStrategy<Vec<Step>> {
     let of_value =
         (hot_key(), relation(), value()).prop_map(|(key, relation, given)| vec![if_value(key, relation, vec![given])]);
 
-    let of_lease = (hot_key(), L0..=L1).prop_map(|(key, slot)| vec![if_lease(key, slot)]);
+    let of_lease = (hot_key(), L0..=L1).prop_map(|(key, slot)| vec![if_lease(key, Relation::Equal, slot)]);
 
     let of_two_versions = (0..2_u8, 0..2_u8).prop_map(|(first, second)| {
         let versions = vec![("/a".into(), first), ("/b".into(), second)];

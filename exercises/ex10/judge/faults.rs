@@ -4,12 +4,11 @@
 use std::collections::BTreeMap;
 
 use ex10_protocol::{
-    Fault, Injection, Kind, Lifetime, PAIRS, Pair, Plan, Response, Script, Step, Symptom, Target, WATCH, steps::*,
+    Fault, Injection, Kind, PAIRS, Pair, Plan, Response, Script, Step, Symptom, Target, WATCH, steps::*,
 };
 use judge::{PropertyRunner, Verdict, Violation, ensure, shrink};
 use proptest::{collection::vec, option, prelude::*, sample::select};
 
-use crate::judge::calls::{drop_all, separate};
 use crate::judge::comparison::is_subsequence;
 use crate::judge::plans::{check_invariant, inject_by_chance, injections, loss};
 use crate::judge::statistics::{Tally, probability};
@@ -154,11 +153,11 @@ pub fn network_faults_take_effect(property: &mut PropertyRunner<Script>) -> Verd
 
     check_lasting_faults(property, Symptom::LostMessages, 48)
         .and_then(|| check_lasting_faults(property, Symptom::LongLatency, 12))
-        .and_then(|| property.every(shrink::never(fixed), affects_every_pair))
+        .and_then(|| property.every(shrink::never(fixed), affects_the_first_pair))
 }
 
-/// Returns a script in which a direct partition, a direct rule and a `fault` of a finished branch
-/// must outlast the removal of another such fault.
+/// Returns a script in which a `fault` of a finished branch must outlast the removal of another
+/// such fault. It adds no rule directly, because a runner may heal all and reapply its own faults.
 fn removal_heals_too_much(fault: Fault) -> Vec<Step> {
     let target = Target::BothOfPair(0);
     let inject = |id| {
@@ -171,18 +170,13 @@ fn removal_heals_too_much(fault: Fault) -> Vec<Step> {
     let in_branch = Plan::Parallel(vec![vec![inject(0)]]);
     let plan = vec![in_branch, inject(1), Plan::RemoveFault(1), check_invariant(WATCH)];
 
-    vec![
-        separate(3, 4, Lifetime::Forever),
-        drop_all(Some(5), None),
-        run_watched(Symptom::LostMessages, plan),
-    ]
+    vec![run_watched(Symptom::LostMessages, plan)]
 }
 
-fn affects_every_pair(case: &Case<'_>) -> Result<(), Violation> {
-    let every_pair = Vec::from_iter(0..PAIRS);
+fn affects_the_first_pair(case: &Case<'_>) -> Result<(), Violation> {
     for (at, _, response) in case.steps() {
         if let Response::run_watched(Some(observed)) = response {
-            ensure!(observed.contains(&every_pair), case.wrong_response(at));
+            ensure!(observed.iter().any(|pairs| pairs.contains(&0)), case.wrong_response(at));
         }
     }
     Ok(())

@@ -5,6 +5,7 @@
 use crate::judge::generators::{SAMPLED, flags, one_of, slots_on};
 use ex19_protocol::{KEYS, Slot, Step, Thread, steps::*};
 use proptest::{collection::vec, prelude::*, sample::select};
+use std::collections::BTreeMap;
 use std::ops::Range;
 
 /// Generates a number of actions in the range `length`, and joins their steps.
@@ -40,43 +41,36 @@ pub fn leave_and_end(slot: Slot) -> Vec<Step> {
     vec![leave(slot), end(slot)]
 }
 
-/// An action in a history whose guards are dropped in reverse order of their creation.
-#[derive(Debug, Clone)]
-enum NestedAction {
-    Create(Step),
-    Enter(Slot),
-    LeaveInnermost,
-}
-
 /// Generates histories that create spans with `creation`, and enter and leave them in stack order.
 pub fn nested(creation: impl Strategy<Value = Step>) -> impl Strategy<Value = Vec<Step>> {
-    let action = prop_oneof![
-        4 => creation.prop_map(NestedAction::Create),
-        3 => slots_on(Thread::First).prop_map(NestedAction::Enter),
-        2 => Just(NestedAction::LeaveInnermost),
+    let step = prop_oneof![
+        4 => creation,
+        3 => slots_on(Thread::First).prop_map(enter),
+        2 => slots_on(Thread::First).prop_map(leave),
     ];
-    vec(action, 2..16).prop_map(nested_steps)
+    vec(step, 2..16).prop_map(in_stack_order)
 }
 
-/// Returns the steps of `actions`. Enters no slot that is empty or already entered.
-fn nested_steps(actions: Vec<NestedAction>) -> Vec<Step> {
+/// Rewrites `steps` so that a thread always drops its innermost guard, and enters no slot that is
+/// empty or already entered.
+pub fn in_stack_order(steps: Vec<Step>) -> Vec<Step> {
     let mut created = Vec::new();
-    let mut entered = Vec::new();
+    let mut stacks: BTreeMap<Thread, Vec<Slot>> = BTreeMap::new();
 
     let mut script = Vec::new();
-    for action in actions {
-        match action {
-            NestedAction::Create(step) => {
-                created.extend(created_slot(&step));
-                script.push(step);
-            }
-            NestedAction::Enter(slot) => {
+    for step in steps {
+        created.extend(created_slot(&step));
+        match step {
+            Step::enter { slot } => {
+                let entered = stacks.entry(slot.thread).or_default();
                 if created.contains(&slot) && !entered.contains(&slot) {
                     entered.push(slot);
                     script.push(enter(slot));
                 }
             }
-            NestedAction::LeaveInnermost => script.extend(entered.pop().map(leave)),
+            Step::leave { slot } => script.extend(stacks.entry(slot.thread).or_default().pop().map(leave)),
+            Step::unwind { slot } => script.extend(stacks.entry(slot.thread).or_default().pop().map(unwind)),
+            other => script.push(other),
         }
     }
     script
@@ -103,12 +97,13 @@ pub fn creation_without_a_current_span() -> impl Strategy<Value = Step> {
     ]
 }
 
-/// Generates any action on the spans and guards of `thread`. Guards are dropped in any order.
+/// Generates any action on the spans and guards of `thread`.
 pub fn any_action(thread: Thread) -> impl Strategy<Value = Vec<Step>> {
     let slots = || slots_on(thread);
     prop_oneof![
         8 => any_creation(thread).prop_map(|step| vec![step]),
-        5 => slots().prop_map(|slot| vec![leave(slot), enter(slot)]),
+        3 => slots().prop_map(|slot| vec![open(slot), enter(slot)]),
+        4 => slots().prop_map(|slot| vec![enter(slot)]),
         2 => slots().prop_map(|slot| vec![leave(slot)]),
         1 => slots().prop_map(|slot| vec![unwind(slot)]),
         1 => slots().prop_map(leave_and_end),

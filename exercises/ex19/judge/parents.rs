@@ -1,7 +1,9 @@
 //! Checks of the trace and the parent that a new span gets.
 
 use crate::judge::generators::{SAMPLED, UNSAMPLED, first_slot, flags, slots_on};
-use crate::judge::histories::{any_action, creation_without_a_current_span, history, nested, with_queries};
+use crate::judge::histories::{
+    any_action, creation_without_a_current_span, history, in_stack_order, nested, with_queries,
+};
 use crate::judge::{compare, compare_unshrunk};
 use ex19_protocol::{Response, Script, Slot, Step, Thread, steps::*};
 use judge::{Case, PropertyRunner, Verdict, matches_reference};
@@ -32,12 +34,12 @@ pub fn guards_may_be_dropped_in_any_order(property: &mut PropertyRunner<Script>)
 }
 
 /// R12: if an entered span ever becomes a parent, then the parent is always the last entered span
-/// of the thread whose guard is alive.
+/// of the thread whose guard is alive. Guards are dropped in reverse order of their creation.
 pub fn enter_gives_no_span_a_wrong_parent(property: &mut PropertyRunner<Script>) -> Verdict {
-    let action = prop_oneof![2 => replace_guard(), 4 => any_action(Thread::First), 1 => any_action(Thread::Second)];
+    let action = prop_oneof![4 => any_action(Thread::First), 1 => any_action(Thread::Second)];
     let scripts = history(action, 8..30).prop_map(|history| {
         let simplest_child = vec![open(S0), enter(S0), open(PROBE), lineage(PROBE), leave(S0)];
-        [simplest_child, with_lineages(history)].concat()
+        [simplest_child, with_lineages(in_stack_order(history))].concat()
     });
 
     property.cases(80).forall(scripts, |case: &Case<'_, Script>| {

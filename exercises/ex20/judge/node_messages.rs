@@ -78,11 +78,13 @@ pub fn failed_nodes_refuse_connections(property: &mut PropertyRunner<Script>) ->
     ];
 
     let empty_system_delivers = vec![system(vec![]), send(0, 1)];
+    let name_matches_by_prefix = vec![system(vec![Healthy; 2]), send(0, 10), send(10, 0)];
+    let fixed = [empty_system_delivers, name_matches_by_prefix];
 
     property
         .cases(32)
         .forall(histories(&[Healthy, Failed], step), follows_states_and_network)
-        .and_then(|| property.every([empty_system_delivers], follows_states_and_network))
+        .and_then(|| property.every(fixed, follows_states_and_network))
 }
 
 /// R12: a message from or to a partitioned node fails with `Partitioned`.

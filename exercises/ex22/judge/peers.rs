@@ -13,7 +13,8 @@ const FALSE_ALARM_PROBABILITY: f64 = 1e-12;
 
 /// R5: `select_peers` returns `fanout` distinct other `Alive` members, or all if there are fewer.
 pub fn select_peers_returns_other_alive_members(property: &mut PropertyRunner<Script>) -> Verdict {
-    let step = prop_oneof![2 => updates_without_ties().prop_map(receive), 3 => Just(peers()), 1 => (0..6_u16).prop_map(set_fanout)];
+    let fanout_change = (0..6_u16).prop_map(set_fanout);
+    let step = prop_oneof![2 => updates_without_ties().prop_map(receive), 3 => Just(peers()), 1 => fanout_change];
     let scripts = (0..6_u16, any::<bool>(), vec(step, 1..10)).prop_map(|(fanout, is_announced, steps)| {
         let mut script = vec![node(Mode::PushPull, fanout)];
         if is_announced {

@@ -38,7 +38,10 @@ impl Model {
                 satisfies(self.compare_revision(key, modified, *moment)?, *relation)
             }
             Step::if_value { key, relation, value } => satisfies(self.keys.get(key)?.value.cmp(value), *relation),
-            Step::if_lease { key, slot } => self.keys.get(key)?.lease == self.lease(*slot),
+            Step::if_lease { key, relation, slot } => {
+                let ordering = self.keys.get(key)?.lease.cmp(&self.lease(*slot));
+                satisfies(ordering, *relation)
+            }
             Step::if_all { versions } => {
                 let mut are_all_equal = true;
                 for (key, version) in versions {
