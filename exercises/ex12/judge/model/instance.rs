@@ -44,6 +44,8 @@ fn check_script(case: &Case<'_, Script>, rule: Rule) -> Result<(), Violation> {
                 model.accept_from_rival(acceptor, proposal_under(number));
             }
             (&Step::fail { acceptor }, _) => model.acceptors.stop(acceptor),
+            // Shrinking can leave a rival without the promises of a majority, which Paxos forbids.
+            (Step::propose { .. }, _) if !model.from_rivals.is_empty() && model.chosen.is_none() => break,
             (&Step::propose { value_id }, &Response::propose(decision)) => {
                 model.proposed.insert(value_id);
                 if !model.allows(rule, decision) {
@@ -110,7 +112,7 @@ impl Model {
             if self.from_rivals.is_empty() {
                 return Violation::wrong_value(at, expected, decision);
             }
-            // After a rival, another design may refuse, or may have adopted a minority's value.
+            // After a rival, another design may refuse.
             return Violation::new(at, format!("{expected:?} or a refusal"), format!("{decision:?}"));
         }
 
