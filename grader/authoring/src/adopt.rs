@@ -60,6 +60,7 @@ mod summary;
 mod tests_crate;
 mod tests_folder;
 mod trial;
+mod upload_trial;
 mod work_in_tests;
 
 use counts::Counts;

@@ -19,7 +19,6 @@ use moulinette_host::signals;
 use moulinette_model::advise;
 use moulinette_model::ids::ExerciseId;
 
-mod crates;
 mod display;
 mod engine;
 
@@ -58,7 +57,7 @@ pub struct CohortArgs {
     #[arg(long, value_name = "ID")]
     regrade: Vec<String>,
     #[command(flatten)]
-    crates: crates::CrateArgs,
+    crates: crate::crates::CrateArgs,
     #[command(flatten)]
     class_options: UpdateArgs,
     #[command(flatten)]

@@ -7,6 +7,7 @@ use std::time::{Duration, Instant};
 use clap::Args;
 use jiff::{SignedDuration, Timestamp};
 
+use super::crates::{self, CrateArgs};
 use super::destination::Destination;
 use super::gate::{self, Baseline, GateArgs};
 use super::report::OutputArgs;
@@ -15,9 +16,10 @@ use super::{
 };
 use moulinette_course::Course;
 use moulinette_course::catalog::Catalog;
-use moulinette_engine::grade::Request;
-use moulinette_engine::run::RunOptions;
+use moulinette_engine::grade::{GradeError, Grader, Request};
+use moulinette_engine::run::{RunError, RunOptions};
 use moulinette_host::signals;
+use moulinette_model::message::Message;
 use moulinette_model::{advise, command_line};
 use moulinette_report::{Format, Options, render, unmet_gates};
 use moulinette_score::scorecard::{Audience, Scorecard, State};
@@ -40,6 +42,8 @@ pub struct GradeArgs {
     output: OutputArgs,
     #[command(flatten)]
     gate: GateArgs,
+    #[command(flatten)]
+    crates: CrateArgs,
     /// Seed for generated test cases; the same seed gives the same scorecard
     #[arg(long, value_name = "N", default_value_t = 0)]
     seed: u64,
@@ -88,13 +92,8 @@ pub(super) fn run(args: &GradeArgs, common: &Common) -> Result<Exit, CliError> {
 
     let request = args.request();
     let course = session::course(common)?;
-    let mut catalog = selection::catalog(&course, &request.exercises, common)?;
+    let (catalog, unreleased_note) = read_catalog(args, &course, common)?;
     refuse_folder_of_other_exercise(args, &course)?;
-
-    let time = args.submitted_at.unwrap_or_else(Timestamp::now);
-    let unreleased_note =
-        selection::retain_released_tests(&mut catalog, time, &request.exercises, common)?;
-    let catalog = Arc::new(catalog);
 
     // An option such as `--output` may name the file of `--baseline`, in order to update the
     // baseline. Such outputs are not always written.
@@ -171,6 +170,24 @@ impl GradeArgs {
     }
 }
 
+/// Returns the exercises of `course` to grade, and a note if some of their tests are not released.
+fn read_catalog(
+    args: &GradeArgs,
+    course: &Course,
+    common: &Common,
+) -> Result<(Arc<Catalog>, Option<Message>), CliError> {
+    let exercises = args.exercises.ids();
+    let mut catalog = selection::catalog(course, &exercises, common)?;
+    catalog
+        .rules
+        .refused_crates
+        .clone_from(&args.crates.refuse_crate);
+
+    let time = args.submitted_at.unwrap_or_else(Timestamp::now);
+    let note = selection::retain_released_tests(&mut catalog, time, &exercises, common)?;
+    Ok((Arc::new(catalog), note))
+}
+
 /// Fails if the folder of one exercise is followed by another exercise. `grade ex00 ex01` reads like
 /// a list of exercises, but would mark the code of ex00 as ex01. `-e` still allows that, for a folder
 /// with the wrong name.
@@ -232,8 +249,12 @@ fn grade(
     request: &Request,
     common: &Common,
 ) -> Result<Scorecard, CliError> {
-    let machine = session::Machine::new(common, args.sandbox.into())?;
     if args.sandbox == SandboxArg::Off {
+        if !args.crates.allow_crate.is_empty() {
+            return Err(CliError::usage(
+                "`--allow-crate` builds crates in the sandbox; leave out `--sandbox off`",
+            ));
+        }
         output::warn(
             "the sandbox is off: the submission runs with your rights",
             common,
@@ -252,13 +273,26 @@ fn grade(
         crate::seed::warn_if_short(args.seed, "give 19 random digits", common);
     }
 
-    let options = RunOptions {
-        seed: args.seed,
-        shrink: true,
-        ..RunOptions::default()
-    };
-    let grader = machine.into_grader(course, common, args.jobs, options, args.no_cache);
+    let grader = create_grader(args, course, common)?;
     let mut card = session::run(&grader, grader.grade(catalog, request))?;
+
+    // Only a grading shows which versions and features of the allowed crates are needed.
+    if let Some(locked) = args
+        .crates
+        .lock_requested(&card, &grader.env.course, common)?
+    {
+        let (catalog, _) = read_catalog(args, &locked.course, common)?;
+        let grader = create_grader(args, locked.course.clone(), common)?;
+        card = match session::run(&grader, grader.grade(&catalog, request)) {
+            Err(GradeError::Run(RunError::Kit(error))) => {
+                return Err(crates::describe_failure(error));
+            }
+            other => other?,
+        };
+        if !card.incomplete {
+            locked.save()?;
+        }
+    }
 
     card.gates = args.gate.apply(&card, catalog, common);
 
@@ -266,6 +300,16 @@ fn grade(
         before_due.gates = args.gate.apply(before_due, catalog, common);
     }
     Ok(card)
+}
+
+fn create_grader(args: &GradeArgs, course: Course, common: &Common) -> Result<Grader, CliError> {
+    let machine = session::Machine::new(common, args.sandbox.into())?;
+    let options = RunOptions {
+        seed: args.seed,
+        shrink: true,
+        ..RunOptions::default()
+    };
+    Ok(machine.into_grader(course, common, args.jobs, options, args.no_cache))
 }
 
 /// Fails with the names of the unfinished exercises if `card` has no mark.

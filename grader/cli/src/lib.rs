@@ -16,6 +16,7 @@ mod class_course;
 mod class_folder;
 mod class_rubrics;
 mod cohort;
+mod crates;
 mod current_course;
 mod default_card;
 mod destination;

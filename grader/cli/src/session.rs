@@ -89,6 +89,11 @@ pub(super) fn course(common: &Common) -> Result<Course, CliError> {
         Course::read(directory, embedded.runtimes).map_err(CliError::usage)?
     } else if let Some(handout) = handout(common)? {
         Course::from_handout(handout)?
+    } else if let Some(cache) = cache::locate(common.cache_dir.as_deref()) {
+        let folder = crate::crates::built_in_folder(&cache);
+        Course::embedded(embedded)
+            .with_extra_crates(&folder)
+            .map_err(CliError::failed)?
     } else {
         Course::embedded(embedded)
     };

@@ -22,8 +22,10 @@ pub enum Concern {
     Unsubmitted,
     /// Hand marks are missing.
     Awaiting,
-    /// A check was inconclusive.
+    /// The mark is a range.
     Provisional,
+    /// Work that does not compile asks for a later release of a crate.
+    Release,
     /// An exercise breaks the policy, and was not compiled.
     Refused,
     /// A public item of the submission gives the tests a type that the student wrote. The student

@@ -143,10 +143,23 @@ impl Context {
         errors: &[CompileError],
     ) -> BTreeSet<GeneralCrate> {
         let host = self.env.toolchain.host();
-        let crates = self.kit.students_crates(admitted).into_iter();
+        let kit = self.with_added_crates(admitted).kit;
+        let crates = kit.students_crates(admitted).into_iter();
         crates
-            .flat_map(|(code, own)| general_crates::choose(code, own, host, errors))
+            .flat_map(|it| general_crates::choose(it.code, it.supplied, host, errors))
             .collect()
+    }
+
+    /// Returns a copy of this context that also compiles the path crates which the student has added.
+    #[must_use]
+    pub fn with_added_crates(&self, admitted: &Admitted) -> Self {
+        let kit = self
+            .kit
+            .with_added_crates(admitted, &self.package.suite.crate_name);
+        Self {
+            kit: Arc::new(kit),
+            ..self.clone()
+        }
     }
 
     /// Like [`Self::with_crates`], for all the general crates of the exercise.

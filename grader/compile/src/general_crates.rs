@@ -30,11 +30,30 @@ pub(crate) fn choose(
     errors: &[CompileError],
 ) -> BTreeSet<GeneralCrate> {
     let offered = &admitted.exercise().general_crates;
-    let used = used_dependencies(admitted, triple, errors);
-    used.iter()
-        .filter_map(|it| find(it, offered, own))
-        .cloned()
-        .collect()
+
+    let mut chosen = BTreeSet::new();
+    for dependency in used_dependencies(admitted, triple, errors) {
+        if dependency.is_students_crate {
+            continue;
+        }
+        chosen.extend(find(&dependency, offered, own).cloned());
+
+        // Only work that fails with the course's release needs the libraries from the sandbox.
+        if !errors.is_empty() {
+            chosen.extend(find_allowed_release(&dependency, offered).cloned());
+        }
+    }
+    chosen
+}
+
+/// Returns the later release among `offered` that the instructor has allowed for `dependency`.
+fn find_allowed_release<'g>(
+    dependency: &ActiveDependency<'_>,
+    offered: &'g [GeneralCrate],
+) -> Option<&'g GeneralCrate> {
+    let wanted = dependency.entry.try_req().ok()?;
+    let mut later = offered.iter().filter(|it| it.later_release.is_some());
+    later.find(|it| it.is_version_of(&dependency.package) && it.series.is_compatible(wanted))
 }
 
 /// Returns the dependencies in the manifest of `admitted` that its code names.
@@ -134,6 +153,38 @@ fn find<'g>(
     };
     let mut own_versions = own.iter().filter(|library| library.package == *package);
     (!own_versions.any(serves_as_well)).then_some(best)
+}
+
+/// Returns the library that a `dependency` of the submission gets, among the exercise's `own` crates
+/// and the kit's `general` crates. Both the course and the submission may have renamed the crate, so
+/// a crate matches by the name of its Cargo package or by its import name.
+pub fn find_library<'l>(
+    dependency: &ActiveDependency<'_>,
+    own: &'l [Library],
+    general: &'l [Library],
+) -> Option<&'l Library> {
+    let is_same_package =
+        |library: &Library| [&library.package, &library.name].contains(&&dependency.package);
+    let has_same_name = |library: &Library| library.name == dependency.name;
+
+    let own = own
+        .iter()
+        .filter(|it| is_same_package(it) || has_same_name(it));
+    let general = general.iter().filter(|it| {
+        it.package == dependency.package && it.is_rebuilt == dependency.is_students_crate
+    });
+
+    // The version is unknown if it is inherited from a missing workspace. Of equal candidates the
+    // last wins, which is the exercise's own.
+    let requirement = dependency.entry.try_req().ok();
+    general.chain(own).max_by_key(|library| {
+        let version_rank = requirement.map(|it| Series::of(&library.version).rank(it));
+        (
+            is_same_package(library),
+            version_rank,
+            has_same_name(library),
+        )
+    })
 }
 
 /// Returns the words of the code `text` that stand before `::`, or in an import.

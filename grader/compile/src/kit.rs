@@ -39,6 +39,7 @@ use moulinette_model::exercise::Exercise;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::progress::{Event, Observer};
 
+mod added_crates;
 mod cargo;
 mod cargo_build;
 pub mod cargo_test;
@@ -64,7 +65,7 @@ pub use cargo::version as cargo_version;
 pub use cargo_verdict::{CargoBuild, CargoVerdict};
 pub(crate) use error::file_error;
 pub use error::{KitError, ManifestError};
-pub use files::{ExerciseKit, Judged, Library, Rebuilt, ScriptOutput};
+pub use files::{ExerciseKit, Judged, Library, Rebuilt, ScriptOutput, StudentsCrate};
 pub(crate) use general::GeneralRequest;
 pub use judge_build::JudgeBuild;
 pub use original::Original;

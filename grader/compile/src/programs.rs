@@ -180,7 +180,10 @@ fn needs_tests(context: &Context, scope: &Scope) -> bool {
 fn can_be_measured(admitted: &Admitted) -> bool {
     // Debug assertions also make the standard library check the preconditions of unsafe functions.
     if admitted.exercise().may_use(Module::Unsafe)
-        || !admitted.earlier().iter().all(can_be_measured)
+        || !admitted
+            .path_crates()
+            .iter()
+            .all(|(_, it)| can_be_measured(it))
     {
         return false;
     }
@@ -376,7 +379,15 @@ pub fn find_placeholders(exercise: &Exercise, sources: &Sources) -> Arc<BTreeSet
     if exercise.side.is_empty() {
         return Arc::default();
     }
-    Arc::new(placeholders::find(&sources.files))
+
+    // A function of a path crate counts unless the exercise defines the same name.
+    let mut names = placeholders::find(&sources.files);
+    let mut all_files = sources.files_of_path_crates();
+    if !all_files.is_empty() {
+        all_files.extend(sources.files.clone());
+        names.extend(placeholders::find(&all_files));
+    }
+    Arc::new(names)
 }
 
 /// Returns a note for each signature that the student has changed in a way that can fool a test.
@@ -414,9 +425,7 @@ fn own_files(admitted: &Admitted) -> Arc<BTreeSet<String>> {
     let sources = admitted.sources();
     let mut paths = BTreeSet::from_iter(sources.files.keys().cloned());
     paths.retain(|path| !is_test_data(admitted, path));
-    for (id, earlier) in &sources.earlier {
-        paths.extend(earlier.files.keys().map(|path| format!("{id}/{path}")));
-    }
+    paths.extend(sources.files_of_path_crates().into_keys());
     Arc::new(paths)
 }
 

@@ -9,7 +9,6 @@ use super::rustc::{BuildError, Builder, Crates, Emit};
 use moulinette_course::Course;
 use moulinette_course::catalog::Package;
 use moulinette_model::exercise::Exercise;
-use moulinette_model::ids::ExerciseId;
 use moulinette_model::run_results::RunResults;
 use moulinette_submission::load::Sources;
 use moulinette_submission::policy::{self, Admission, Admitted};
@@ -47,7 +46,7 @@ pub fn starter(course: &Course, package: &Package) -> Sources {
 fn sources_below(course: &Course, package: &Package, part: &str) -> Sources {
     let root = format!("{part}/{}/", package.exercise.id);
     let mut sources = Sources {
-        earlier: earlier(course, &package.exercise, part),
+        path_crates: earlier(course, &package.exercise, part),
         ..Sources::default()
     };
     for (full_path, bytes) in course.below(&root) {
@@ -83,11 +82,11 @@ fn sources_below(course: &Course, package: &Package, part: &str) -> Sources {
 }
 
 /// Returns the crates that `exercise` builds on. `part` is `reference` or `templates`.
-pub fn earlier(course: &Course, exercise: &Exercise, part: &str) -> BTreeMap<ExerciseId, Sources> {
+pub fn earlier(course: &Course, exercise: &Exercise, part: &str) -> BTreeMap<String, Sources> {
     let mut crates = BTreeMap::new();
     for Exercise { id, .. } in &exercise.earlier {
         crates.insert(
-            id.clone(),
+            id.to_string(),
             Sources::of_path_crate(course, &format!("{part}/{id}")),
         );
     }
@@ -189,6 +188,6 @@ pub(super) fn invalid(exercise: &Exercise, problem: impl Display) -> BuildError 
 /// Returns whether the submission has the reference's code.
 pub fn is_reference(context: &Context, admitted: &Admitted) -> bool {
     let reference = sources(&context.env.course, &context.package);
-    let submitted = admitted.sources().with_earlier().map(|it| &it.files);
-    submitted.eq(reference.with_earlier().map(|it| &it.files))
+    let submitted = admitted.sources().with_path_crates().map(|it| &it.files);
+    submitted.eq(reference.with_path_crates().map(|it| &it.files))
 }

@@ -193,6 +193,21 @@ impl Course {
         Ok(self)
     }
 
+    /// Adds the extra crates that are stored below `root`, as they would be in a course's folder.
+    ///
+    /// # Errors
+    ///
+    /// Fails if their folder exists and cannot be read.
+    pub fn with_extra_crates(mut self, root: &Path) -> Result<Self, CourseError> {
+        let folder = root.join(crate::config::crates::EXTRA_FOLDER);
+        if folder.is_dir() {
+            for (path, bytes) in read_tree(root, &folder)? {
+                self.insert(path, String::from_utf8_lossy(&bytes).into_owned());
+            }
+        }
+        Ok(self)
+    }
+
     /// Replaces the file `name` of `rubrics/` with `text`, which was read from the path `source`.
     pub fn replace_rubric(&mut self, name: &str, text: &str, source: PathBuf) {
         let path = format!("rubrics/{name}");

@@ -8,10 +8,15 @@ use std::fmt;
 use semver::{Op, Version, VersionReq};
 
 use crate::locale::msg;
+use crate::message::Message;
+use crate::run_results::RunResults;
 use crate::verdict::{Finding, FindingKind};
 
 /// The rule of the finding that records a [`CrateRequest`].
 const REQUEST_RULE: &str = "extra-crate";
+
+/// The rule of the finding that names an extra crate with which a submission was compiled.
+const EXTRA_RULE: &str = "compiled-with-extra-crate";
 
 /// One version of a crate that the course offers to its exercises.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
@@ -22,6 +27,8 @@ pub struct GeneralCrate {
     pub package: String,
     /// The offered version.
     pub series: Series,
+    /// The least release of an extra crate that replaces an earlier release of the course.
+    pub later_release: Option<Version>,
     /// The IDs of the only exercises that get the crate, or `None` for all exercises.
     pub only_for: Option<Vec<String>>,
     /// The features that the course enables.
@@ -50,20 +57,126 @@ pub fn may_be_imported_as(package: &str, name: &str) -> bool {
     name == package || name == stem || name == stem.replace('_', "")
 }
 
+/// Returns the finding that a submission was compiled with this `version` of an extra crate.
+pub fn note_extra_crate(package: &str, version: &Version) -> Finding {
+    note_on_manifest(EXTRA_RULE, 0, format!("{package}@{version}").into())
+}
+
+/// Removes the notes of [`note_extra_crate`] from `findings`, and returns them as `NAME@VERSION`.
+pub fn take_extra_crates(findings: &mut Vec<Finding>) -> Vec<String> {
+    let notes = findings.extract_if(.., |it| it.rule == EXTRA_RULE);
+    notes.map(|it| it.message.text).collect()
+}
+
+fn note_on_manifest(rule: &str, line: u32, message: Message) -> Finding {
+    Finding {
+        kind: FindingKind::Files,
+        rule: rule.to_owned(),
+        file: "Cargo.toml".to_owned(),
+        line,
+        column: 0,
+        message,
+    }
+}
+
+/// Returns the release that `text` names in full, such as `1.15.0`. `1` and `0.0.3` are series.
+fn parse_release(text: &str) -> Option<Version> {
+    let release = text.parse().ok()?;
+    (Series::of(&release).to_string() != text).then_some(release)
+}
+
+/// Returns the release that `requirement` names in full, as `1.15.0` does.
+pub fn named_release(requirement: &VersionReq) -> Option<Version> {
+    parse_release(requirement.to_string().strip_prefix('^')?)
+}
+
+/// Returns the lower bound of `requirement`. `*` and `<2` have no lower bound.
+pub fn lower_bound(requirement: &VersionReq) -> Option<Version> {
+    let mut bounds = requirement.comparators.iter();
+    let bound = bounds.find(|bound| !matches!(bound.op, Op::Less | Op::LessEq))?;
+
+    let minor = bound.minor.unwrap_or(0);
+    let patch = bound.patch.unwrap_or(0);
+    Some(Version::new(bound.major, minor, patch))
+}
+
+/// What a [`CrateRequest`] asks for.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum RequestKind {
+    /// A crate, a series or a feature from crates.io.
+    Crate,
+    /// A later release of a series that the course has. `cargo add` nearly always asks for a later
+    /// release, so this kind alone leaves the mark final.
+    LaterRelease,
+    /// A folder that is not in the upload.
+    Folder,
+    /// Something that cannot be fetched, such as a crate from a repository.
+    OtherSource,
+}
+
 /// A crate that a submission needs and its exercise lacks. Written as `uuid@1+serde+v4`.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct CrateRequest {
     /// The name of the Cargo package.
     pub package: String,
-    /// A [`Series`] or [`Self::OTHER_SOURCE`]. Empty if any version will do.
+    /// A [`Series`], a later release, [`Self::FOLDER`] or [`Self::OTHER_SOURCE`]. Empty if any
+    /// version will do.
     pub version: String,
     /// The features that the submission enables.
     pub features: BTreeSet<String>,
 }
 
 impl CrateRequest {
-    /// The version of a crate from a path, a repository or another registry than crates.io.
+    /// The version of a request of the kind [`RequestKind::Folder`].
+    pub const FOLDER: &str = "folder";
+    /// The version of a request of the kind [`RequestKind::OtherSource`].
     pub const OTHER_SOURCE: &str = "other-source";
+
+    /// Creates a request without features.
+    pub fn new(package: &str, version: &str) -> Self {
+        Self {
+            package: package.to_owned(),
+            version: version.to_owned(),
+            features: BTreeSet::new(),
+        }
+    }
+
+    /// Returns what is requested.
+    pub fn kind(&self) -> RequestKind {
+        match self.version.as_str() {
+            Self::FOLDER => RequestKind::Folder,
+            Self::OTHER_SOURCE => RequestKind::OtherSource,
+            _ if self.later_release().is_some() => RequestKind::LaterRelease,
+            _ => RequestKind::Crate,
+        }
+    }
+
+    /// Returns whether the instructor can allow the crate.
+    pub fn is_from_registry(&self) -> bool {
+        matches!(self.kind(), RequestKind::Crate | RequestKind::LaterRelease)
+    }
+
+    /// Returns the release that a request of the kind [`RequestKind::LaterRelease`] asks for.
+    pub fn later_release(&self) -> Option<Version> {
+        parse_release(&self.version)
+    }
+
+    /// Returns the version, with a later release shortened to its series.
+    pub fn series(&self) -> String {
+        match self.later_release() {
+            Some(release) => Series::of(&release).to_string(),
+            None => self.version.clone(),
+        }
+    }
+
+    /// Returns the value of `--allow-crate` for this request. The instructor must choose a version
+    /// that the student has left open.
+    pub fn name_to_allow(&self) -> String {
+        if self.version.is_empty() {
+            return format!("{}@VERSION", self.package);
+        }
+        self.to_string()
+    }
 
     /// Reads a request from the form in which it is displayed.
     pub fn parse(text: &str) -> Self {
@@ -99,27 +212,45 @@ impl CrateRequest {
         let named = Self::parse(name);
         let is_open = named.version.is_empty() || self.version.is_empty();
         named.package == self.package
-            && (is_open || named.version == self.version)
+            && (is_open || named.version == self.version || named.version == self.series())
             && named.features.is_subset(&self.features)
     }
 
     /// Returns whether one of the `offered` crates has the requested version and features.
     pub fn is_served_by(&self, offered: &[GeneralCrate]) -> bool {
         offered.iter().any(|it| {
-            let has_version = self.version.is_empty() || self.version == it.series.to_string();
+            let has_series = self.version.is_empty() || self.series() == it.series.to_string();
+            let has_version = has_series && self.later_release() <= it.later_release;
             it.is_version_of(&self.package) && has_version && self.features.is_subset(&it.features)
         })
     }
 
     /// Returns the finding that records this request, for the `line` of the student's manifest.
-    pub fn to_finding(&self, line: u32) -> Finding {
-        Finding {
-            kind: FindingKind::Files,
-            rule: REQUEST_RULE.to_owned(),
-            file: "Cargo.toml".to_owned(),
-            line,
-            column: 0,
-            message: msg!("files-extra-crate", name = self.to_string()),
+    /// `linked` is the release that the submission was compiled with, if any.
+    pub fn to_finding(&self, line: u32, linked: Option<&Version>) -> Finding {
+        let id = match self.kind() {
+            RequestKind::Crate => "files-extra-crate",
+            RequestKind::LaterRelease => "files-later-release",
+            RequestKind::Folder => "files-missing-folder",
+            RequestKind::OtherSource => "files-other-source",
+        };
+        let message = msg!(
+            id,
+            name = self.to_string(),
+            package = self.package.as_str(),
+            wanted = self.version.as_str(),
+            linked = linked.map(ToString::to_string).unwrap_or_default()
+        );
+        note_on_manifest(REQUEST_RULE, line, message)
+    }
+
+    /// Returns the requests that `results` record.
+    pub fn list_in(results: &RunResults) -> Vec<Self> {
+        match results {
+            RunResults::BuildFailed { findings, .. } | RunResults::Graded { findings, .. } => {
+                findings.iter().filter_map(Self::from_finding).collect()
+            }
+            _ => Vec::new(),
         }
     }
 
@@ -158,12 +289,7 @@ impl Series {
 
     /// Returns the series of the lower bound of `requirement`. `*` and `<2` have no lower bound.
     pub fn lowest(requirement: &VersionReq) -> Option<Self> {
-        let mut bounds = requirement.comparators.iter();
-        let bound = bounds.find(|bound| !matches!(bound.op, Op::Less | Op::LessEq))?;
-
-        let minor = bound.minor.unwrap_or(0);
-        let patch = bound.patch.unwrap_or(0);
-        Some(Self::of(&Version::new(bound.major, minor, patch)))
+        lower_bound(requirement).as_ref().map(Self::of)
     }
 
     /// Returns whether `requirement` accepts some version of this series.
@@ -204,6 +330,19 @@ mod tests {
         }
         for name in ["uuid7", "uuid@0.8", "uuid@1+v7"] {
             assert!(!request.is_named_by(name), "{name}");
+        }
+    }
+
+    #[test]
+    fn only_a_release_within_a_series_is_a_later_release() {
+        for (name, kind) in [
+            ("a@1.15.0", RequestKind::LaterRelease),
+            ("a@0.8.9+b", RequestKind::LaterRelease),
+            ("a@0.0.3", RequestKind::Crate),
+            ("a@0.8", RequestKind::Crate),
+            ("a", RequestKind::Crate),
+        ] {
+            assert_eq!(CrateRequest::parse(name).kind(), kind, "{name}");
         }
     }
 

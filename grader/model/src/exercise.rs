@@ -46,6 +46,10 @@ pub struct Exercise {
     /// The general crates of the course and the extra crates of the exercise, unless excluded.
     #[serde(skip)]
     pub general_crates: Vec<GeneralCrate>,
+    /// The Cargo packages that the starter and the reference get, with `_` in place of `-`. Apart
+    /// from earlier labs, these crates come from the course even if an upload has a copy.
+    #[serde(skip)]
+    pub supplied_crates: Vec<String>,
     /// Whether the exercise's processes may talk to each other over loopback.
     #[serde(default)]
     pub network: Network,
@@ -120,8 +124,8 @@ pub struct Exercise {
     /// The crate that students begin with.
     #[serde(skip)]
     pub starter: Starter,
-    /// The student's other crates that this exercise builds on. Each has the policy of this
-    /// exercise, and no tests.
+    /// The earlier labs that this exercise builds on. Each has the policy of this exercise, and no
+    /// tests.
     #[serde(skip)]
     pub earlier: Vec<Exercise>,
 }
@@ -271,6 +275,21 @@ impl Exercise {
             earlier: Vec::new(),
             ..self.clone()
         }
+    }
+
+    /// Returns the settings for a path crate of the student that is no earlier lab.
+    #[must_use]
+    pub fn for_added_crate(&self) -> Self {
+        Self {
+            starter: Default::default(),
+            generated: false,
+            ..self.for_dependency("src/lib.rs")
+        }
+    }
+
+    /// Returns whether the Cargo package `package` is one of the `supplied_crates`.
+    pub fn supplies_crate(&self, package: &str) -> bool {
+        self.supplied_crates.contains(&package.replace('-', "_"))
     }
 
     /// Returns whether `excluded_crates` forbids the Cargo package `package`.

@@ -54,6 +54,8 @@ pub struct CourseRules {
     pub extensions: bool,
     /// Whether the mark of work that lacks a completion is final. Only a class can set this.
     pub requires_completions: bool,
+    /// The values of `--refuse-crate`. No mark waits for these crates.
+    pub refused_crates: Vec<String>,
     /// The penalties that apply unless a rubric overrides them.
     pub penalties: Penalties,
     /// The lints of all exercises.
@@ -213,6 +215,7 @@ impl Default for CourseRules {
             lacks_time_zone: false,
             extensions: false,
             requires_completions: false,
+            refused_crates: Vec::new(),
             penalties: Penalties::default(),
             lints: Vec::new(),
             critical_cap: Critical::default().cap,

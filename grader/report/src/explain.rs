@@ -76,6 +76,7 @@ pub fn explain(
         return Ok(page.finish());
     }
 
+    crate::crates::write_lacking(&mut page, exercises.iter().copied());
     for exercise in exercises {
         write_exercise(&mut page, card, exercise, options);
         hand_marks::write(&mut page, exercise);
@@ -98,7 +99,7 @@ fn write_overall_result(page: &mut Page, card: &Scorecard) {
     {
         hand_marks::write(page, exercise);
     }
-    for notice in overall::general_notices(card) {
+    for notice in overall::closing_notices(card) {
         page.text(0, WARNING, &notice);
     }
     for gate in gates::texts(card) {

@@ -25,6 +25,7 @@ use moulinette_score::scorecard::{Audience, Scorecard};
 pub mod class;
 pub mod classroom50;
 mod completion;
+mod crates;
 pub mod diff;
 pub mod document;
 pub mod escape;

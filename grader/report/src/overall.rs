@@ -8,7 +8,7 @@ use moulinette_model::points::Points;
 use moulinette_model::scale::Scale;
 use moulinette_score::scorecard::{ExerciseScore, Score, Scorecard, State, VoidedCheck};
 
-use super::{completion, escape, gates, hand_marks, view};
+use super::{completion, crates, escape, gates, hand_marks, view};
 
 /// Maximum number of ignored folders that are named.
 const MAX_IGNORED: usize = 10;
@@ -134,7 +134,8 @@ pub(crate) fn ungraded(card: &Scorecard) -> Vec<String> {
 
 /// Returns the messages about the grading as a whole, which every format must show.
 pub(crate) fn notices(card: &Scorecard) -> Vec<String> {
-    let mut lines = list_notices(card, hand_marks::lines(card));
+    let mut lines = crates::describe_lacking(&card.exercises);
+    lines.extend(list_notices(card, hand_marks::lines(card)));
     for exercise in &card.exercises {
         let declarations = completion::markdown(exercise);
         lines.extend(declarations.lines().map(str::to_owned));
@@ -145,6 +146,15 @@ pub(crate) fn notices(card: &Scorecard) -> Vec<String> {
 /// Returns the messages about the grading as a whole ([`notices`]) without the hand marks and the
 /// missing completions, for a format that shows those in sections of their own.
 pub(crate) fn general_notices(card: &Scorecard) -> Vec<String> {
+    [
+        crates::describe_lacking(&card.exercises),
+        closing_notices(card),
+    ]
+    .concat()
+}
+
+/// Returns the [`general_notices`] that a terminal shows at the end: all but the lacking crates.
+pub(crate) fn closing_notices(card: &Scorecard) -> Vec<String> {
     list_notices(card, Vec::new())
 }
 
@@ -174,6 +184,7 @@ fn list_notices(card: &Scorecard, hand_marks: Vec<String>) -> Vec<String> {
     if !card.ignored.is_empty() {
         lines.push(ignored_folders(&card.ignored));
     }
+    lines.extend(card.exercises.iter().flat_map(crates::describe_releases));
 
     // A voided check is one that the rubric excludes from the mark.
     for exercise in &card.exercises {

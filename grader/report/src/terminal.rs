@@ -8,7 +8,7 @@ use moulinette_score::scorecard::{ExerciseScore, Scorecard, State};
 
 use super::failures::{self, Failure};
 use super::page::{self, BOLD, DIM, FAILED, PASSED, PLAIN, Page, WARNING};
-use super::{Options, gates, hand_marks, overall, view};
+use super::{Options, crates, gates, hand_marks, overall, view};
 
 mod first_fix;
 
@@ -34,6 +34,7 @@ pub(crate) fn render(card: &Scorecard, options: &Options) -> String {
     let mut page = Page::new(options);
     let submitted: Vec<&ExerciseScore> = view::submitted(card).collect();
 
+    crates::write_lacking(&mut page, &card.exercises);
     write_table(&mut page, card, &submitted);
     if let Some(missing) = overall::missing(card) {
         page.text(0, FAILED, &missing);
@@ -52,7 +53,7 @@ pub(crate) fn render(card: &Scorecard, options: &Options) -> String {
     for exercise in &card.exercises {
         hand_marks::write(&mut page, exercise);
     }
-    for notice in overall::general_notices(card) {
+    for notice in overall::closing_notices(card) {
         page.text(0, WARNING, &notice);
     }
     // For instructors, add a line with two totals: the points decided inside the submission's

@@ -214,6 +214,8 @@ impl Log {
         exercise: &ExerciseScore,
         options: &Options,
     ) {
+        crate::crates::write_lacking(page, [exercise]);
+
         // If the build failed, the compiler errors were already printed for `Update::Errors`.
         if view::has_details(exercise) && exercise.state != State::BuildFailed {
             let failures = failures::by_priority(exercise);

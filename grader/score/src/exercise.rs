@@ -7,6 +7,7 @@ use crate::scorecard::{
     CapScore, CheckScore, CriterionScore, ExerciseScore, Score, State, Visibility,
 };
 use crate::{checks, completion, count, penalties, requirements, stand_in, trust};
+use moulinette_model::crates::{CrateRequest, RequestKind, take_extra_crates};
 use moulinette_model::exact::Exact;
 use moulinette_model::ids::CheckId;
 use moulinette_model::points::{Points, Weight};
@@ -19,8 +20,8 @@ use moulinette_model::verdict::Verdict;
 /// Applies the rubric to the run results: sums the points of the criteria, caps them if a critical
 /// check did not pass, and then subtracts the penalties.
 ///
-/// If a check was inconclusive, or waits for a missing completion, the score also has an upper
-/// bound, in which that check passes.
+/// If a check was inconclusive, or waits for a missing completion or crate, the score also has an
+/// upper bound, in which that check passes.
 ///
 /// `hand` has the points that an instructor gave by hand, or is `None` while they are awaited.
 pub(crate) fn score(
@@ -60,6 +61,7 @@ pub(crate) fn score(
     // removed, so that it is not counted twice.
     let mut findings = penalties::list_findings(&result.results, rubric.penalties());
     penalties::remove_linted(&mut findings, &checks);
+    let extra_crates = take_extra_crates(&mut findings);
     let penalties = if state == State::Graded {
         penalties::charge(rubric.penalties(), &findings)
     } else {
@@ -77,8 +79,12 @@ pub(crate) fn score(
     if missing_completion.is_some() && !rules.requires_completions {
         undecided = completion::list_waiting_checks(result);
     }
-    for check in &checks {
-        if check.verdict == Verdict::Inconclusive {
+    let requests = list_open_requests(result, rules, &checks);
+    let awaits_crate = requests
+        .iter()
+        .any(|it| it.kind() != RequestKind::LaterRelease);
+    for check in checks.iter().filter(|it| !it.verdict.is_pass()) {
+        if awaits_crate || check.verdict == Verdict::Inconclusive {
             undecided.insert(check.id.clone());
         }
     }
@@ -114,6 +120,8 @@ pub(crate) fn score(
         weight: Weight::ONE,
         provisional,
         missing_completion,
+        requested_crates: requests.iter().map(ToString::to_string).collect(),
+        extra_crates,
         criteria,
         // The points, grouped by how far the verdicts of their checks can be trusted.
         trust: Some(trust::sum_by_level(
@@ -145,6 +153,21 @@ pub(crate) fn score(
         network: result.exercise.network,
         digests: result.digests.clone(),
     }
+}
+
+/// Returns the crates that the submission lacks, unless they are refused or all `checks` pass.
+fn list_open_requests(
+    result: &ExerciseResult<'_>,
+    rules: &CourseRules,
+    checks: &[CheckScore],
+) -> BTreeSet<CrateRequest> {
+    if checks.iter().all(|it| it.verdict.is_pass()) {
+        return BTreeSet::new();
+    }
+
+    let mut requests = BTreeSet::from_iter(CrateRequest::list_in(&result.results));
+    requests.retain(|it| !rules.refused_crates.iter().any(|name| it.is_named_by(name)));
+    requests
 }
 
 /// Returns the score of each criterion, and their total before the cap and the penalties. Also

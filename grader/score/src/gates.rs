@@ -3,7 +3,8 @@
 //! A gate fails only if it would fail however the inconclusive checks turn out. It is met only if
 //! it would be met however they turn out. Otherwise it is undecided.
 //!
-//! A missing completion alone leaves no gate undecided, so that deleting a stub gains nothing.
+//! A missing completion or crate alone leaves no gate undecided, so that deleting a stub or naming
+//! an invented crate gains nothing.
 
 use crate::scorecard::{ExerciseScore, Scorecard, State};
 use moulinette_model::gate::{Gate, GateCause, GateOutcome, GateResult};

@@ -24,7 +24,7 @@
 //! - An inconclusive check makes the mark provisional. It counts as failed in the mark and as
 //!   passed in the upper bound. The letter and the pass are given only if both bounds agree on
 //!   them.
-//! - A missing completion makes the mark provisional too, but gates use the lower bound.
+//! - A missing completion or crate makes the mark provisional too, but gates use the lower bound.
 //! - While hand marks are awaited, the points of the checks are rescaled to 100, and there is no
 //!   letter.
 //! - A check without a record is `not_run`. Of duplicate records, the worst counts.

@@ -28,6 +28,7 @@ use moulinette_model::verdict::{Finding, FindingKind, Resource, Verdict};
 
 mod critical;
 mod mean;
+mod provisional;
 mod redaction;
 mod secret;
 mod timing;
@@ -186,6 +187,14 @@ pub struct ExerciseScore {
     /// The declarations that the submission must add to those of the course text, if it lacks them.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub missing_completion: Option<MissingCompletion>,
+    /// What the submission asks for and has not got, as `NAME@VERSION+FEATURE`, unless it is refused.
+    /// The version may be `folder` or `other-source`. Each entry makes the mark provisional, except a
+    /// later release such as `either@1.15.0`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub requested_crates: Vec<String>,
+    /// The crates from `--allow-crate` that the submission was compiled with, as `NAME@VERSION`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub extra_crates: Vec<String>,
     /// The criteria, in the rubric's order.
     pub criteria: Vec<CriterionScore>,
     /// The points, split by whether their checks are decided inside or outside the submission's
@@ -518,17 +527,6 @@ impl ConceptScore {
 }
 
 impl Scorecard {
-    /// Returns whether a check that counts was inconclusive.
-    pub fn has_inconclusive_check(&self) -> bool {
-        let mut checks = self.exercises.iter().flat_map(|exercise| &exercise.checks);
-        checks.any(|check| check.verdict == Verdict::Inconclusive)
-    }
-
-    /// Returns whether the range of a provisional mark contains both passing and failing marks.
-    pub fn is_pass_undecided(&self) -> bool {
-        !self.passed && self.mark_at_most.is_some_and(|mark| mark >= self.pass_mark)
-    }
-
     /// Returns the worst outcome of the gates, if one failed or is undecided.
     pub fn unmet_gates(&self) -> Option<GateOutcome> {
         let worst = self.gates.iter().map(|result| result.outcome).max();
@@ -550,28 +548,12 @@ impl Scorecard {
 }
 
 impl ExerciseScore {
-    /// Returns whether the mark is provisional, and the submission lacks a completion.
-    pub fn awaits_completion(&self) -> bool {
-        self.provisional && self.missing_completion.is_some()
-    }
-
     /// Sets the percentage and its upper bound, both exact and rounded.
     pub fn set_percentage(&mut self, exact: Exact, at_most: Option<Exact>) {
         self.percentage = exact.round();
         self.percentage_at_most = at_most.as_ref().map(Exact::round);
         self.exact = exact;
         self.exact_at_most = at_most;
-    }
-
-    /// Returns the exercise's percentage if every inconclusive check passed.
-    pub fn upper_bound(&self) -> Points {
-        self.percentage_at_most.unwrap_or(self.percentage)
-    }
-
-    /// Returns whether the cap applies only because critical checks were inconclusive.
-    pub fn is_cap_undecided(&self) -> bool {
-        let mut open = self.open().filter(|check| check.triggers_cap());
-        self.cap.is_some() && open.all(|check| check.verdict == Verdict::Inconclusive)
     }
 
     /// Returns the checks that did not pass, including inconclusive ones.

@@ -105,6 +105,7 @@ pub fn subject(id: &str, criteria: Vec<Criterion>) -> Subject {
         allows: Vec::new(),
         excluded_crates: Vec::new(),
         general_crates: Vec::new(),
+        supplied_crates: Vec::new(),
         allowed_lints: Vec::new(),
         limits: ProcessLimits::default(),
         cargo: Default::default(),

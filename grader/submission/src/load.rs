@@ -13,11 +13,11 @@ use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
 use moulinette_model::verdict::Finding;
 
-mod earlier;
 mod file;
 mod misplaced;
 mod other_files;
 mod partial;
+mod path_crates;
 mod read;
 mod versions;
 
@@ -141,6 +141,7 @@ fn read_layout(
     let mut exercises = BTreeMap::new();
     let mut folders = BTreeMap::new();
     let mut notes = layout.notes.clone();
+    let mut path_crates = BTreeSet::new();
     for (id, best_folders) in &layout.exercises {
         let mut outcome = match best_folders.as_slice() {
             [folder] => {
@@ -165,15 +166,17 @@ fn read_layout(
             }
         }
 
-        earlier::add(&mut outcome, layout, &best_folders[0], &course[id], limits)?;
+        let used = path_crates::add(&mut outcome, layout, &best_folders[0], &course[id], limits)?;
+        path_crates.extend(used);
         exercises.insert(id.clone(), outcome);
         folders.insert(id.clone(), best_folders[0].name.clone());
     }
 
+    notes.extend(layout.describe_unassigned_code(&path_crates));
     Ok(Submission {
         exercises,
         folders,
-        ignored: layout.ignored.clone(),
+        ignored: layout.list_ignored(&path_crates),
         others: layout.others.clone(),
         other_files: OtherFiles::default(),
         notes,

@@ -190,7 +190,7 @@ fn find(
     if layout.is_empty {
         layout.explain_emptiness(&graded);
     } else {
-        layout.note_unassigned_code(&graded, &candidates);
+        layout.find_unassigned_code(&graded, &candidates);
     }
     truncate(&mut layout.notes, MAX_LISTED);
     Ok(layout)

@@ -6,12 +6,13 @@
 //! [`scan`] checks the manifest before the build. [`Admitted::scan_code`] runs after the compiler
 //! has listed the files that are part of the library.
 
-use super::cfg::Cfg;
+use super::cfg::{Cfg, host_triple};
 use super::rewrite;
 use super::sources::{Sources, note};
-use super::student_manifest::{self, StudentManifest};
+use super::student_manifest::{self, ActiveDependency, StudentManifest};
 use super::targets::Targets;
 use super::tokens::{Tokens, has_any_word, with_lexer};
+use moulinette_course::manifest::BUILD_SCRIPT;
 use moulinette_model::exercise::{Exercise, Module};
 use moulinette_model::locale::msg;
 use moulinette_model::verdict::{Finding, MISPLACED_ENTRY};
@@ -37,7 +38,7 @@ pub struct Admitted {
     manifest: Box<StudentManifest>,
     targets: Box<Targets>,
     exercise: Box<Exercise>,
-    earlier: Vec<Admitted>,
+    path_crates: Vec<(String, Admitted)>,
 }
 
 impl Admitted {
@@ -70,9 +71,39 @@ impl Admitted {
         &self.exercise
     }
 
-    /// Returns the student's other crates that the exercise builds on.
-    pub fn earlier(&self) -> &[Self] {
-        &self.earlier
+    /// Returns the student's crates that the exercise uses by path, each with its key in
+    /// [`Sources::path_crates`].
+    pub fn path_crates(&self) -> &[(String, Self)] {
+        &self.path_crates
+    }
+
+    /// Returns the [path crates](Self::path_crates) that are not earlier labs.
+    pub fn added_crates(&self) -> impl Iterator<Item = &(String, Self)> {
+        let crates = self.path_crates.iter();
+        crates.filter(|(name, _)| !is_earlier_lab(name, &self.exercise))
+    }
+
+    /// Returns the dependency by path on the Cargo package `package`, if the manifest has one.
+    pub fn find_path_dependency(&self, package: &str) -> Option<ActiveDependency<'_>> {
+        let package = package.replace('-', "_");
+        let listed = self
+            .manifest
+            .dependencies(&host_triple(), &self.exercise.cargo.cfg);
+        listed
+            .into_iter()
+            .find(|it| it.has_path() && it.package == package)
+    }
+
+    /// Returns whether the code names its dependency by path on the Cargo package `package`.
+    fn uses_path_crate(&self, package: &str) -> bool {
+        let Some(dependency) = self.find_path_dependency(package) else {
+            return false;
+        };
+
+        // A macro may take the name from a string, as in `#[serde(with = "common::hex")]`.
+        let quoted = format!("\"{}", dependency.name);
+        let mut texts = self.sources.files.values();
+        texts.any(|text| text.contains(&quoted) || has_any_word(text, &[&dependency.name]))
     }
 
     /// Returns the notes collected before the build.
@@ -82,7 +113,10 @@ impl Admitted {
 
     /// Returns whether any source file names a type of socket, or a crate that opens sockets.
     pub fn names_sockets(&self) -> bool {
-        let mut texts = self.sources.with_earlier().flat_map(|it| it.files.values());
+        let mut texts = self
+            .sources
+            .with_path_crates()
+            .flat_map(|it| it.files.values());
         texts.any(|text| {
             has_any_word(text, rules::SOCKETS) || has_any_word(text, rules::NETWORK_CRATES)
         })
@@ -118,18 +152,42 @@ impl Admitted {
 ///
 /// Only a procedural macro crate is refused. If the crate root is at another path than the exercise
 /// expects, the sources are admitted with a finding.
-pub fn scan(mut sources: Sources, exercise: &Exercise) -> Admission {
-    sources.complete(exercise);
+pub fn scan(sources: Sources, exercise: &Exercise) -> Admission {
+    let mut admitted = prepare(sources, exercise);
+    let mut path_crates = prepare_path_crates(&mut admitted.sources, exercise);
+    link_manifests(
+        &mut admitted.manifest,
+        &mut path_crates,
+        &exercise.cargo.cfg,
+    );
+    admitted.path_crates = select_used(&admitted, path_crates);
 
-    let mut manifest = StudentManifest::read(&sources);
-    if manifest.is_proc_macro() {
-        let line = manifest.line(&["lib", "proc-macro"]);
-        let subject = "`proc-macro = true`".into();
-        let finding = rules::PROC_MACRO.finding(student_manifest::FILE, (line, 0), subject);
-        sources.findings.push(finding);
-        return Admission::Refused(sources.findings);
+    let mut refusals = Vec::from_iter(refuse_macro(&admitted.manifest, student_manifest::FILE));
+    for (name, code) in &admitted.path_crates {
+        let file = format!("{name}/{}", student_manifest::FILE);
+        refusals.extend(refuse_macro(&code.manifest, &file));
+    }
+    if refusals.is_empty() {
+        return Admission::Admitted(admitted);
+    }
+    Admission::Refused([admitted.sources.findings, refusals].concat())
+}
+
+/// Returns a finding if `manifest`, whose path is `file`, declares a procedural macro.
+fn refuse_macro(manifest: &StudentManifest, file: &str) -> Option<Finding> {
+    if !manifest.is_proc_macro() {
+        return None;
     }
 
+    let line = manifest.line(&["lib", "proc-macro"]);
+    Some(rules::PROC_MACRO.finding(file, (line, 0), "`proc-macro = true`".into()))
+}
+
+/// Prepares one crate, without its path crates.
+fn prepare(mut sources: Sources, exercise: &Exercise) -> Admitted {
+    sources.complete(exercise);
+
+    let manifest = StudentManifest::read(&sources);
     let targets = Targets::find(&sources, &manifest, exercise);
 
     if let Some(entry) = &targets.graded_root
@@ -143,44 +201,87 @@ pub fn scan(mut sources: Sources, exercise: &Exercise) -> Admission {
         sources.findings.extend(finding);
     }
 
-    let mut earlier = Vec::new();
-    for other in &exercise.earlier {
-        let own = sources.earlier.get(&other.id).cloned().unwrap_or_else(|| {
-            let message = msg!("files-no-earlier-crate", name = other.id.as_str());
-            sources.findings.push(note(MISPLACED_ENTRY, "", message));
-            Sources::of_starter(other)
-        });
-        match scan(own, other) {
-            Admission::Admitted(admitted) => earlier.push(admitted),
-            refused @ Admission::Refused(_) => return refused,
-        }
-    }
-
-    link_manifests(&mut manifest, &mut earlier, &exercise.cargo.cfg);
-
-    Admission::Admitted(Admitted {
-        earlier,
+    Admitted {
+        path_crates: Vec::new(),
         sources: Box::new(sources),
         manifest: Box::new(manifest),
         targets: Box::new(targets),
         exercise: Box::new(exercise.clone()),
-    })
+    }
 }
 
-/// Applies the dependencies between the student's crates: the crate with this `manifest`, and the
-/// `earlier` crates. `options` are the `--cfg` options of the build.
-fn link_manifests(manifest: &mut StudentManifest, earlier: &mut [Admitted], options: &[String]) {
+/// Prepares the path crates of `sources`. An earlier lab that is missing gets its starter, and
+/// `sources` get a note.
+fn prepare_path_crates(sources: &mut Sources, exercise: &Exercise) -> Vec<(String, Admitted)> {
+    let mut remaining = sources.path_crates.clone();
+
+    let mut prepared = Vec::new();
+    for lab in &exercise.earlier {
+        let own = remaining.remove(lab.id.as_str()).unwrap_or_else(|| {
+            let message = msg!("files-no-earlier-crate", name = lab.id.as_str());
+            sources.findings.push(note(MISPLACED_ENTRY, "", message));
+            Sources::of_starter(lab)
+        });
+        prepared.push((lab.id.to_string(), prepare(own, lab)));
+    }
+
+    for (name, own) in remaining {
+        // The missing output of a build script may show only in the crates that use this crate.
+        if let Some(reason) = own.skipped.get(BUILD_SCRIPT) {
+            let path = format!("{name}/{BUILD_SCRIPT}");
+            sources
+                .findings
+                .push(note(MISPLACED_ENTRY, &path, reason.clone()));
+        }
+
+        let mut added = prepare(own, &exercise.for_added_crate());
+        added.manifest.disable_defaults();
+        prepared.push((name, added));
+    }
+    prepared
+}
+
+fn is_earlier_lab(name: &str, exercise: &Exercise) -> bool {
+    exercise.earlier.iter().any(|lab| lab.id.as_str() == name)
+}
+
+/// Applies the dependencies between the student's crates: the crate with this `manifest`, and its
+/// path `crates`. `options` are the `--cfg` options of the build.
+fn link_manifests(
+    manifest: &mut StudentManifest,
+    crates: &mut [(String, Admitted)],
+    options: &[String],
+) {
+    let mut others = Vec::from_iter(crates.iter_mut().map(|(_, it)| &mut *it.manifest));
+
     // Each round passes features on to one more level of dependencies.
-    for _round in 0..earlier.len() {
-        for used in 0..earlier.len() {
-            manifest.link(&mut earlier[used].manifest, options);
-            for user in 0..earlier.len() {
-                if let Ok([user, used]) = earlier.get_disjoint_mut([user, used]) {
-                    user.manifest.link(&mut used.manifest, options);
+    for _round in 0..others.len() {
+        for used in 0..others.len() {
+            manifest.link(others[used], options);
+            for user in 0..others.len() {
+                if let Ok([user, used]) = others.get_disjoint_mut([user, used]) {
+                    user.link(used, options);
                 }
             }
         }
     }
+}
+
+/// Returns the `candidates` that `main` needs. A path crate may be unused, optional, or for another
+/// platform.
+fn select_used(main: &Admitted, candidates: Vec<(String, Admitted)>) -> Vec<(String, Admitted)> {
+    let (mut used, mut others): (Vec<_>, Vec<_>) = candidates
+        .into_iter()
+        .partition(|(name, _)| is_earlier_lab(name, &main.exercise) || main.uses_path_crate(name));
+
+    let mut visited = 0;
+    while let Some((_, user)) = used.get(visited) {
+        let dependencies =
+            Vec::from_iter(others.extract_if(.., |(name, _)| user.uses_path_crate(name)));
+        used.extend(dependencies);
+        visited += 1;
+    }
+    used
 }
 
 /// Returns a note on a crate `root` other than the exercise's entry file, unless that root declares

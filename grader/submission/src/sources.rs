@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use moulinette_course::{file_path, hash_file};
-use moulinette_model::ids::ExerciseId;
 use moulinette_model::message::Message;
 use moulinette_model::verdict::{Finding, FindingKind};
 
@@ -26,7 +25,7 @@ pub struct Sources {
     /// The text of Cargo.toml.
     pub manifest: Option<String>,
     /// The text of the workspace's Cargo.toml, if the package inherits from the workspace or gets
-    /// its profiles from there.
+    /// its profiles or patches from there.
     pub workspace: Option<String>,
     /// Notes for the student. They cost no points.
     pub findings: Vec<Finding>,
@@ -34,9 +33,17 @@ pub struct Sources {
     /// upload. Empty for a whole crate.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub uploaded_as: BTreeMap<String, String>,
-    /// The student's other crates that the exercise builds on.
-    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    pub earlier: BTreeMap<ExerciseId, Sources>,
+    /// The name and the release of each direct dependency in the student's Cargo.lock.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub locked: Vec<(String, String)>,
+    /// The student's crates that the exercise uses by path, directly or not. The key is the ID of an
+    /// earlier lab, or else the name of the Cargo package.
+    #[serde(
+        rename = "earlier",
+        default,
+        skip_serializing_if = "BTreeMap::is_empty"
+    )]
+    pub path_crates: BTreeMap<String, Sources>,
 }
 
 impl Sources {
@@ -74,7 +81,11 @@ impl Sources {
             hash_file(&mut hasher, "/uploaded", path.as_bytes());
         }
 
-        for (id, sources) in &self.earlier {
+        for (name, release) in &self.locked {
+            hash_file(&mut hasher, &format!("/locked/{name}"), release.as_bytes());
+        }
+
+        for (id, sources) in &self.path_crates {
             hash_file(
                 &mut hasher,
                 &format!("/earlier/{id}"),
@@ -84,9 +95,20 @@ impl Sources {
         hasher.finalize()
     }
 
-    /// Returns these sources, and those of the crates that they build on.
-    pub fn with_earlier(&self) -> impl Iterator<Item = &Self> {
-        std::iter::once(self).chain(self.earlier.values())
+    /// Returns the Rust files of the path crates. Each path starts with the key of its crate.
+    pub fn files_of_path_crates(&self) -> BTreeMap<String, String> {
+        let mut files = BTreeMap::new();
+        for (name, sources) in &self.path_crates {
+            for (path, text) in &sources.files {
+                files.insert(format!("{name}/{path}"), text.clone());
+            }
+        }
+        files
+    }
+
+    /// Returns these sources, and the sources of their path crates.
+    pub fn with_path_crates(&self) -> impl Iterator<Item = &Self> {
+        std::iter::once(self).chain(self.path_crates.values())
     }
 }
 

@@ -5,6 +5,7 @@
 
 use std::collections::BTreeMap;
 use std::ops::Range;
+use std::path::Path;
 
 use toml::de::{DeTable, DeValue};
 
@@ -17,11 +18,14 @@ use moulinette_model::text::plain;
 
 mod environment;
 mod features;
+mod resolution;
 mod workspace;
 
 pub use features::ActiveDependency;
+pub(super) use features::is_crate_name;
 pub use moulinette_course::manifest::FILE;
-pub(super) use workspace::{inherits, is_workspace, sets_profile_of};
+pub(super) use resolution::read_locked;
+pub(super) use workspace::{configures_members, has_member, inherits, is_workspace};
 
 /// Maximum number of `[[bin]]` tables that are read.
 const MAX_PROGRAMS: usize = 100;
@@ -34,8 +38,10 @@ const MAX_REASON: usize = 200;
 pub struct StudentManifest {
     text: String,
     parsed: Option<CargoManifest>,
-    /// The library names of the student's other crates, by the key of the dependency.
+    /// The library names of the student's path crates, by the name of the Cargo package.
     library_names: BTreeMap<String, String>,
+    /// The default features of a path crate, until a user of the crate asks for them.
+    disabled_defaults: Vec<String>,
     /// The error that fails the build, if the manifest is invalid.
     pub error: Option<CompileError>,
 }
@@ -44,6 +50,11 @@ impl StudentManifest {
     /// Parses the manifest of `sources`, and fills in the values that it inherits from their
     /// workspace.
     pub fn read(sources: &Sources) -> Self {
+        Self::read_in_workspace(sources, Path::new(".."))
+    }
+
+    /// Like [`Self::read`], for a workspace in `folder`. Inherited paths start with `folder`.
+    pub(crate) fn read_in_workspace(sources: &Sources, folder: &Path) -> Self {
         let text = sources.manifest.clone().unwrap_or_default();
 
         let mut parsed = match CargoManifest::parse(&text) {
@@ -53,6 +64,7 @@ impl StudentManifest {
                     error: Some(report_invalid(&text, &error)),
                     parsed: None,
                     library_names: BTreeMap::new(),
+                    disabled_defaults: Vec::new(),
                     text,
                 };
             }
@@ -60,12 +72,20 @@ impl StudentManifest {
 
         let workspace_text = sources.workspace.as_deref();
         let workspace = workspace_text.and_then(|text| CargoManifest::parse(text).ok());
-        parsed.inherit(workspace.as_ref());
+        parsed.inherit_from(workspace.as_ref(), folder);
+
+        let (root, root_folder) = match workspace {
+            Some(root) => (root, folder),
+            None => (parsed.clone(), Path::new("")),
+        };
+        resolution::apply_patches(&mut parsed, &root, root_folder);
+        resolution::apply_lock(&mut parsed, &sources.locked);
 
         Self {
             text,
             parsed: Some(parsed),
             library_names: BTreeMap::new(),
+            disabled_defaults: Vec::new(),
             error: None,
         }
     }
@@ -100,7 +120,8 @@ impl StudentManifest {
         self.package().is_some()
     }
 
-    pub(crate) fn package_name(&self) -> Option<&String> {
+    /// Returns the name of the Cargo package.
+    pub fn package_name(&self) -> Option<&String> {
         Some(&self.package()?.name)
     }
 
@@ -112,7 +133,7 @@ impl StudentManifest {
     pub fn library_name(&self) -> Option<String> {
         let declared = self.library().and_then(|library| library.name.as_ref());
         let name = declared.or(self.package_name())?;
-        features::is_crate_name(name).then(|| name.replace('-', "_"))
+        is_crate_name(name).then(|| name.replace('-', "_"))
     }
 
     /// Returns the `path` in `[lib]`, if it is inside the package and safe to pass to the compiler.
@@ -177,6 +198,12 @@ impl StudentManifest {
     pub fn lacks_workspace(&self) -> bool {
         self.package()
             .is_some_and(|package| package.edition.get().is_err())
+    }
+
+    /// Returns the least version of Rust that the package asks for.
+    pub fn rust_version(&self) -> Option<semver::Version> {
+        let text = self.package()?.rust_version.as_ref()?.get().ok()?;
+        moulinette_model::crates::lower_bound(&text.parse().ok()?)
     }
 
     /// Returns whether the library is a procedural macro.

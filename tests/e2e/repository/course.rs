@@ -60,3 +60,13 @@ fn the_manual_and_the_statements_have_the_current_completions() {
         assert!(statement.contains("{{completion}}"), "{id}");
     }
 }
+
+#[test]
+fn the_completions_list_the_general_crates() {
+    let page = read("docs/errata.md");
+    let (_, completions) = page.split_once("\n## Completions").unwrap();
+    for general in moulinette_course::config::crates::general(checkout()).unwrap() {
+        let name = format!("`{}`", general.package);
+        assert!(completions.contains(&name), "add {name} to docs/errata.md");
+    }
+}

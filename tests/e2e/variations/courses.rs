@@ -35,6 +35,7 @@ mod lints;
 mod mutants;
 mod output;
 mod partial;
+mod path_crates;
 mod programs;
 mod projects;
 mod reasons;

@@ -289,6 +289,11 @@ pub enum TrialError {
         /// The option that leaves out each test.
         options: Vec<String>,
     },
+    /// A crate that has only tests was taken for an exercise, and is not found in uploads.
+    #[error(
+        "it has only the tests of another crate, so even your own tree loses points as an upload; give the tested crate's folders as `--starters` and `--solutions`, and this crate as `--tests`"
+    )]
+    OnlyTests,
     /// A build script writes code that a submission would lack.
     #[error(
         "{script} writes `{file}`, but the grader does not run it on submissions; write to `OUT_DIR`, or commit that file to the starter and the solution"

@@ -8,7 +8,7 @@
 //! 3. Search for the limits and permissions that each remaining test [needs](super::needs).
 //! 4. Skip the tests that no limit or permission helps.
 //!
-//! Cargo runs each test before it is skipped. If cargo passes the test, the skip lasts only for the
+//! Cargo runs each test that always fails. If cargo passes the test, the skip lasts only for the
 //! trials: the exercise is then refused until the instructor names the test.
 //!
 //! A setting is kept only while a graded test needs it, so skipping a test may narrow the settings.
@@ -40,7 +40,7 @@ const REPETITIONS: u64 = 2;
 const MAX_REPEATED_CPU_MS: f64 = 1000.0;
 
 /// The reason for skipping a test whose verdict varies.
-const FLAKY: &str = "the solution passes it only in some runs";
+const FLAKY: &str = "it is flaky: the solution passes it only in some runs";
 
 /// The reason for skipping a test that `--skip` names.
 pub(super) const LEFT_OUT: &str = "the instructor has left it out";
@@ -136,7 +136,6 @@ impl Failures {
         // A flaky test is one whose verdict varies between runs. No setting can repair such a test,
         // so skip it. The exception is a test that is inconclusive for the first time: the host may
         // be the cause, so the test runs again in the next trial.
-        self.ask_cargo(solution, &Vec::from_iter(&flaky)).await?;
         for failure in &flaky {
             failed.retain(|check| check.id != failure.id);
             if !self.earns_another_round(&failure.id, failure.verdict) {
@@ -209,7 +208,6 @@ impl Failures {
                 // The test has now passed with the very settings with which it had failed, so its
                 // verdict varies.
                 SearchOutcome::Needs(needs) if needs.is_empty() => {
-                    self.ask_cargo(solution, &[failure]).await?;
                     self.skip(failure, FLAKY);
                 }
                 SearchOutcome::Needs(_) if self.fails_under_cargo(&failure.id) => {
@@ -339,7 +337,8 @@ impl Failures {
             None => failure.id.kind() == CheckKind::Spec,
         };
         let skip = Skip {
-            is_our_limit,
+            // One run under cargo says nothing about a verdict that varies.
+            is_our_limit: is_our_limit && reason != FLAKY,
             reason: reason.to_owned(),
             detail: failure.detail.lines().next().unwrap_or_default().to_owned(),
         };

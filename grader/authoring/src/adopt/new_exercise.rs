@@ -19,6 +19,7 @@ use super::helper_crates::Helpers;
 use super::ids::Name;
 use super::settings::Settings;
 use super::starter_tests::StarterTests;
+use super::upload_trial::Upload;
 use super::{
     AdoptError, Files, Inputs, cargo_config, cases, empty_starter, lint_settings, rename,
     standalone_manifest, work_in_tests,
@@ -59,6 +60,8 @@ pub(super) struct NewExercise {
     pub(super) earlier: BTreeSet<ExerciseId>,
     /// The starter as the instructor wrote it.
     pub(super) starter: Original,
+    /// The solution as a student would hand it in.
+    pub(super) upload: Upload,
     /// The files that were taken out of the template's `tests/`. A trial may put some back.
     pub(super) starter_tests: StarterTests,
     /// The facts about the crates that the summary may have to warn about.
@@ -181,6 +184,7 @@ impl NewExercise {
             starter: pair
                 .starter
                 .original(inputs.starters.unwrap_or(inputs.solutions)),
+            upload: Upload::of(pair, inputs),
             earlier: copier.earlier,
             helpers: copier.helper_names,
             starter_tests,

@@ -114,9 +114,10 @@ async fn grade_solution_and_starter(
         return Err(TrialError::StarterPassesAll { cause, skipped }.into());
     }
 
-    if !starter.earlier.is_empty() {
-        starter.earlier = reference::earlier(&course, &package.exercise, "reference");
-        let names = Vec::from_iter(starter.earlier.keys().map(ToString::to_string)).join("`, `");
+    if !starter.path_crates.is_empty() {
+        starter.path_crates = reference::earlier(&course, &package.exercise, "reference");
+        let names =
+            Vec::from_iter(starter.path_crates.keys().map(ToString::to_string)).join("`, `");
         let passes = grade_starter(grader, starter, package, exercise)
             .await?
             .unwrap_or_default();
@@ -137,7 +138,11 @@ async fn grade_solution_and_starter(
     let rules = &catalog.rules;
     counts.lazy = lazy::find_best(grader, package, rules, &counts.passed_by_starter).await?;
 
-    // 7. Make the settings final. A CPU limit that the solution came close to is raised, since
+    // 7. Grade the instructor's own tree, in whose layout students will hand in their work.
+    let warning = exercise.upload.grade(grader, &catalog, package).await?;
+    counts.file_decisions.extend(warning);
+
+    // 8. Make the settings final. A CPU limit that the solution came close to is raised, since
     // students' code may be slower.
     counts.slowest = exercise.settings.finish_trials(&solution_checks);
     Ok(TrialOutcome::Passed(Box::new(counts)))

@@ -240,7 +240,7 @@ pub fn cases<'p>(
 /// Returns the `files` of a sample as a submission whose earlier exercises are solved.
 fn to_submission(files: samples::Files, course: &Course, package: &Package) -> Sources {
     Sources {
-        earlier: moulinette_compile::reference::earlier(course, &package.exercise, "reference"),
+        path_crates: moulinette_compile::reference::earlier(course, &package.exercise, "reference"),
         ..to_sources(files, &package.suite.test_work)
     }
 }

@@ -13,7 +13,7 @@ use crate::{Concern, Student};
 pub enum Status {
     /// The mark is final.
     Graded,
-    /// A check was inconclusive, so the mark is a range.
+    /// A check was inconclusive, or waits for a completion or a crate, so the mark is a range.
     Provisional,
     /// The upload contains no exercise, or is a corrupt archive.
     Empty,
@@ -23,7 +23,7 @@ pub enum Status {
     Excused,
     /// The checks are done, and hand marks are missing.
     Awaiting,
-    /// The upload has not been graded yet, or waits for a decision on an extra crate.
+    /// The upload has not been graded yet.
     Pending,
     /// The upload could not be graded, through no fault of the student.
     Failed,

@@ -10,9 +10,9 @@ use toml::{Table, Value};
 use crate::{Attention, Class, Concern, Record, Upload};
 use moulinette_course::catalog::Catalog;
 use moulinette_course::manifest::table_at;
-use moulinette_model::crates::CrateRequest;
+use moulinette_model::crates::{CrateRequest, RequestKind};
 use moulinette_model::ids::ExerciseId;
-use moulinette_model::run_results::RunResults;
+use moulinette_score::scorecard::Scorecard;
 
 /// Missing crates, each with the exercise that lacks it.
 pub type Requests = BTreeSet<(ExerciseId, CrateRequest)>;
@@ -45,67 +45,58 @@ impl Class {
         }
     }
 
-    /// Returns a question to the instructor for each crate that the mark of `record` waits for.
-    pub(crate) fn ask_about_crates(&self, record: Option<&Record>) -> Vec<Attention> {
-        let mut questions = Vec::new();
-        for (id, request) in self.requests_in(record) {
-            if self
-                .state
-                .refused_crates
-                .iter()
-                .any(|name| request.is_named_by(name))
-            {
-                continue;
-            }
-
-            let text = if request.version == CrateRequest::OTHER_SOURCE {
-                format!(
-                    "{id} needs a crate that is not from crates.io, and so cannot be allowed; wait \
-                     for another upload, or give `cohort` the option `--refuse-crate {request}`"
-                )
-            } else {
-                format!(
-                    "{id} needs a crate that the course lacks; give `cohort` the option \
-                     `--allow-crate {request}` or `--refuse-crate {request}`"
-                )
-            };
-            questions.push(Attention::new(Concern::Pending, text));
-        }
-        questions
-    }
-
     fn requests_of(&self, upload: &Upload) -> Requests {
         // An upload with damaged results is graded again in any case.
-        self.requests_in(self.read_results(upload).ok().flatten().as_ref())
-    }
-
-    fn requests_in(&self, record: Option<&Record>) -> Requests {
         let mut requests = Requests::new();
-        let Some(Record::Graded(grading)) = record else {
+        let Ok(Some(Record::Graded(grading))) = self.read_results(upload) else {
             return requests;
         };
 
-        for id in self.state.settings.exercises.keys() {
-            let findings = match grading.exercises.get(id).map(|run| &run.results) {
-                Some(RunResults::BuildFailed { findings, .. }) => findings,
-                // One of several programs lacks the crate.
-                Some(RunResults::Graded { checks, findings })
-                    if checks.iter().any(|it| !it.verdict.is_pass()) =>
-                {
-                    findings
-                }
-                _ => continue,
-            };
-            for request in findings.iter().filter_map(CrateRequest::from_finding) {
-                requests.insert((id.clone(), request));
+        for (id, run) in &grading.exercises {
+            if self.state.settings.exercises.contains_key(id) {
+                let listed = CrateRequest::list_in(&run.results).into_iter();
+                requests.extend(listed.map(|it| (id.clone(), it)));
             }
         }
         requests
     }
 }
 
+/// Returns a question to the instructor for each crate that `card` requests.
+pub(crate) fn ask_about_crates(card: &Scorecard) -> Vec<Attention> {
+    let mut questions = Vec::new();
+    for exercise in &card.exercises {
+        questions.extend(exercise.crate_requests().map(|it| ask(&exercise.id, &it)));
+    }
+    questions
+}
+
+fn ask(id: &ExerciseId, request: &CrateRequest) -> Attention {
+    let (concern, problem) = match request.kind() {
+        RequestKind::Crate => (Concern::Provisional, "needs a crate that the course lacks"),
+        RequestKind::Folder => (Concern::Provisional, "needs a folder that the upload lacks"),
+        RequestKind::OtherSource => (
+            Concern::Provisional,
+            "needs something that is not from crates.io",
+        ),
+        RequestKind::LaterRelease => (
+            Concern::Release,
+            "does not compile, perhaps because it asks for a later release of a crate",
+        ),
+    };
+
+    let refuse = format!("`--refuse-crate {request}`");
+    let step = if request.is_from_registry() {
+        let name = request.name_to_allow();
+        format!("give `cohort` the option `--allow-crate {name}` or {refuse}")
+    } else {
+        format!("wait for another upload, or give `cohort` the option {refuse}")
+    };
+    Attention::new(concern, format!("{id} {problem}; {step}"))
+}
+
 /// Returns the text of the `manifest` of an exercise's extra crates, with `request` added. A crate
-/// that is listed already gains the requested features.
+/// that is listed already gains the requested features, and a later release.
 ///
 /// # Errors
 ///
@@ -117,7 +108,7 @@ pub fn add_to_manifest(manifest: &str, request: &CrateRequest) -> Result<String,
         features,
     } = request;
     let mut manifest: Table = manifest.parse()?;
-    let key = format!("{package}-v{version}").replace('.', "_");
+    let key = format!("{package}-v{}", request.series()).replace('.', "_");
     let entry = table_at(&mut manifest, &["dependencies", &key]);
 
     let mut features = features.clone();
@@ -129,7 +120,11 @@ pub fn add_to_manifest(manifest: &str, request: &CrateRequest) -> Result<String,
     features.extend(listed.filter_map(Value::as_str).map(str::to_owned));
 
     entry.insert("package".to_owned(), package.as_str().into());
-    entry.entry("version").or_insert(version.as_str().into());
+    let listed_version = entry.entry("version").or_insert(version.as_str().into());
+    let listed_release = listed_version.as_str().and_then(|it| it.parse().ok());
+    if request.later_release() > listed_release {
+        *listed_version = version.as_str().into();
+    }
     entry.insert("features".to_owned(), Vec::from_iter(features).into());
     Ok(manifest.to_string())
 }

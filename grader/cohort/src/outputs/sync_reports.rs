@@ -53,6 +53,7 @@ impl<'a> Reports<'a> {
                 &state.course_version,
                 state.language,
                 state.requires_completions,
+                &state.refused_crates,
             )),
             private_inputs: digest(&(&state.adjustments, &state.marks_files)),
         })

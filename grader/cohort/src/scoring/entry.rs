@@ -5,6 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use crate::grading::extra_crates::ask_about_crates;
 use crate::{Attention, Class, Concern, Outcome, Status, Student};
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::message::Message;
@@ -222,6 +223,11 @@ fn status_of(card: &Scorecard) -> (Status, String) {
             notes
         };
         return (Status::Empty, reason);
+    }
+
+    let mut questions = ask_about_crates(card).into_iter();
+    if let Some(question) = questions.find(|it| it.concern == Concern::Provisional) {
+        return (Status::Provisional, question.text);
     }
 
     // An unsteady check gave different verdicts when it was repeated.

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::entry::{Entry, Scorer};
+use crate::grading::extra_crates::ask_about_crates;
 use crate::{Attention, Class, ClassState, Concern, Platform, Row, Status, Student};
 use moulinette_course::catalog::Catalog;
 use moulinette_model::advise;
@@ -35,6 +36,7 @@ pub(crate) fn review(scorer: &Scorer<'_>, entry: &mut Entry<'_>) {
         // hidden checks that the report leaves out until the due date.
         items.extend(card.exercises.iter().filter_map(review_files));
         items.extend(card.exercises.iter().filter_map(review_signatures));
+        items.extend(ask_about_crates(card));
         items.extend(review_upload(row, card));
         items.extend(review_withholding(scorer.class, card));
         if let Some(number) = row.attempt {

@@ -89,7 +89,7 @@ pub(crate) fn agree<Digest: PartialEq>(
 fn digest_outcome(outcome: &LoadOutcome) -> String {
     let bytes = match outcome {
         LoadOutcome::Received(sources) => {
-            let crates = sources.with_earlier();
+            let crates = sources.with_path_crates();
             let files = crates.map(|it| (&it.files, &it.assets, &it.manifest, &it.workspace));
             serde_json::to_vec(&Vec::from_iter(files))
         }

@@ -102,7 +102,7 @@ impl Build<'_> {
         let metadata = self.metadata()?;
         observer.on(Event::KitStarted {
             exercise: self.exercise.clone(),
-            packages: metadata.packages.len(),
+            packages: self.count_packages(&metadata),
         });
 
         let artifacts = match self.confined {
@@ -113,6 +113,14 @@ impl Build<'_> {
             metadata,
             artifacts,
         })
+    }
+
+    /// Returns the number of Cargo packages in the build, without the crates that are only offered.
+    fn count_packages(&self, metadata: &Metadata) -> usize {
+        let offered = format!("{}-offered", self.exercise);
+        let mut members = Vec::from_iter(&metadata.workspace_members);
+        members.retain(|id| *metadata[id].name != offered);
+        package_graph::with_dependencies(metadata, members).len()
     }
 
     /// Returns the ID of the reference's Cargo package, if the workspace has that package.

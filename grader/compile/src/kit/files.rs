@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use super::JudgeBuild;
 use moulinette_host::cache;
-use moulinette_model::crates::{GeneralCrate, Series};
+use moulinette_model::crates::{GeneralCrate, Series, lower_bound};
 use moulinette_submission::policy::Admitted;
 use moulinette_submission::sources::{Sources, normalize};
 use moulinette_submission::student_manifest::ActiveDependency;
@@ -27,7 +27,8 @@ pub struct ExerciseKit {
     pub allowed: Vec<Library>,
     /// The crates that only tests may use.
     pub dev: Vec<Library>,
-    /// The general crates that a submission may use if its manifest lists them.
+    /// The crates that a submission may use if its manifest lists them: general crates, and in the
+    /// copy from [`Self::with_added_crates`] the student's path crates.
     #[serde(default)]
     pub general: Vec<Library>,
     /// The path crates that are compiled with each submission, each after its dependencies.
@@ -78,11 +79,11 @@ pub struct Judged {
     pub runner: Library,
 }
 
-/// A student's earlier crate, or a path crate of the course that depends on such a crate. The kit
+/// A student's path crate, or a path crate of the course that depends on an earlier lab. The kit
 /// has only what cargo has found out about its build.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Rebuilt {
-    /// The ID of the student's crate, or the folder of the course's crate. Messages put this name
+    /// The name of the student's crate, or the folder of the course's crate. Messages put this name
     /// before the crate's files.
     pub(crate) name: String,
     /// The root file and the sources of a crate of the course.
@@ -99,9 +100,20 @@ pub struct Rebuilt {
 impl Rebuilt {
     /// Returns the student's version of this crate, unless the crate is the course's.
     pub(crate) fn find_in<'a>(&self, admitted: &'a Admitted) -> Option<&'a Admitted> {
-        let mut earlier = admitted.earlier().iter();
-        earlier.find(|it| self.given.is_none() && it.exercise().id.as_str() == self.name)
+        let mut crates = admitted.path_crates().iter();
+        let (_, code) = crates.find(|(name, _)| *name == self.name)?;
+        Some(code)
     }
+}
+
+/// The exercise's crate in a submission, or one of its path crates.
+pub struct StudentsCrate<'a> {
+    /// The text that messages put before the crate's files, such as `common/`.
+    pub prefix: String,
+    /// The sources and the manifest.
+    pub code: &'a Admitted,
+    /// The libraries that the crate gets besides general crates.
+    pub supplied: &'a [Library],
 }
 
 /// A compiled crate.
@@ -121,7 +133,7 @@ pub struct Library {
     /// The path of the compiled library.
     pub path: PathBuf,
     /// The version of the crate's Cargo package.
-    pub(crate) version: semver::Version,
+    pub version: semver::Version,
     /// The features that the Cargo package defines and that this build lacks.
     pub(crate) disabled_features: Vec<String>,
 }
@@ -134,24 +146,33 @@ impl Library {
     }
 
     /// Returns whether this library is a build of `general`.
-    pub(crate) fn is_build_of(&self, general: &GeneralCrate) -> bool {
+    pub fn is_build_of(&self, general: &GeneralCrate) -> bool {
         general.is_version_of(&self.package) && general.series == Series::of(&self.version)
     }
 
-    /// Returns whether this build has the version and the features that `dependency` asks for. The
-    /// course's path crates serve any dependency of their name.
+    /// Returns whether this build has the source, the series and the features that `dependency`
+    /// asks for. A path crate serves any dependency that it is linked for.
     pub fn serves(&self, dependency: &ActiveDependency<'_>) -> bool {
         let wanted = dependency.entry.try_req().ok();
         let has_version = wanted.is_none_or(|it| Series::of(&self.version).is_compatible(it));
-        let is_as_asked = has_version && self.missing_features(dependency).is_empty();
-        self.package == dependency.package && (self.has_own_source || is_as_asked)
+        let is_as_asked = self.package == dependency.package
+            && !dependency.has_own_source()
+            && has_version
+            && self.missing_features(dependency).is_empty();
+        self.has_own_source || is_as_asked
+    }
+
+    /// Returns the release that `dependency` asks for, if this build is an earlier release from
+    /// crates.io.
+    pub fn find_later_release(&self, dependency: &ActiveDependency<'_>) -> Option<semver::Version> {
+        let wanted = lower_bound(dependency.entry.try_req().ok()?)?;
+        (!self.has_own_source && wanted > self.version).then_some(wanted)
     }
 
     /// Returns the features that `dependency` asks for and this build lacks, `default` included.
     pub(crate) fn missing_features<'d>(&self, dependency: &ActiveDependency<'d>) -> Vec<&'d str> {
         let mut features = Vec::from_iter(dependency.features.iter().copied());
-        let detail = dependency.entry.detail();
-        if detail.is_none_or(|detail| detail.default_features) {
+        if dependency.has_default_features() {
             features.push("default");
         }
 
@@ -211,19 +232,21 @@ impl ExerciseKit {
         }
     }
 
-    /// Returns `admitted` and the student's earlier crates, each with the libraries that it gets
-    /// besides general crates.
-    pub fn students_crates<'a>(
-        &'a self,
-        admitted: &'a Admitted,
-    ) -> Vec<(&'a Admitted, &'a [Library])> {
-        let mut crates = vec![(admitted, &self.allowed[..])];
+    /// Returns `admitted` and the student's path crates.
+    pub fn students_crates<'a>(&'a self, admitted: &'a Admitted) -> Vec<StudentsCrate<'a>> {
+        let mut crates = vec![StudentsCrate {
+            prefix: String::new(),
+            code: admitted,
+            supplied: &self.allowed,
+        }];
         for rebuilt in &self.rebuilt {
-            crates.extend(
-                rebuilt
-                    .find_in(admitted)
-                    .map(|it| (it, &rebuilt.dependencies[..])),
-            );
+            if let Some(code) = rebuilt.find_in(admitted) {
+                crates.push(StudentsCrate {
+                    prefix: format!("{}/", rebuilt.name),
+                    code,
+                    supplied: &rebuilt.dependencies,
+                });
+            }
         }
         crates
     }

@@ -5,18 +5,17 @@
 //! crate can cause errors that never name the crate, so that difference is always mentioned, after
 //! the first error.
 
-use std::collections::BTreeSet;
+use std::path::Path;
 
-use super::manifest_settings::find_prebuilt;
-use crate::diagnostics::Message;
-use crate::general_crates::UNRESOLVED;
+use crate::diagnostics::{Message, own_location};
+use crate::general_crates::{UNRESOLVED, find_library};
 use crate::kit::{ExerciseKit, Library};
 use moulinette_course::manifest::BUILD_SCRIPT;
 use moulinette_model::crates::{Series, may_be_imported_as};
 use moulinette_model::run_results::CompileError;
 use moulinette_model::text::plain;
-use moulinette_submission::policy::Admitted;
-use moulinette_submission::sources::{Sources, words};
+use moulinette_submission::policy::{Admitted, rules};
+use moulinette_submission::sources::{Sources, relative_to, words};
 use moulinette_submission::student_manifest::{ActiveDependency, FILE};
 
 /// Maximum length of a message, in characters.
@@ -29,13 +28,14 @@ const MAX_MESSAGE: usize = 600;
 ///
 /// `shown` are the first errors among the compiler's `messages`, in the same order. `kit` has
 /// the prebuilt crates that the submission may use, and the target `triple` selects its
-/// platform-specific dependencies.
+/// platform-specific dependencies. `root` is the folder that the sources were compiled in.
 pub(super) fn insert(
     shown: Vec<CompileError>,
     messages: &[Message],
     admitted: &Admitted,
     kit: &ExerciseKit,
     triple: &str,
+    root: &Path,
 ) -> Vec<CompileError> {
     let course_cfgs = &admitted.exercise().cargo.cfg;
     let dependencies = admitted.manifest().dependencies(triple, course_cfgs);
@@ -45,6 +45,7 @@ pub(super) fn insert(
     for shown_error in shown {
         if let Some(error) = errors.next() {
             let found = skipped_file(admitted, error)
+                .or_else(|| outside_file(error, root))
                 .or_else(|| build_script(admitted, error))
                 .or_else(|| mismatched_dependency(admitted, &dependencies, kit, error))
                 .or_else(|| missing_workspace(admitted, error));
@@ -115,7 +116,9 @@ fn incompatible_version(
     kit: &ExerciseKit,
 ) -> Option<CompileError> {
     let package = &dependency.package;
-    let version = &find_prebuilt(dependency, kit)?.version;
+    let library =
+        find_library(dependency, &kit.allowed, &kit.general).filter(|it| !it.is_rebuilt)?;
+    let version = &library.version;
     let wanted = dependency.entry.try_req().ok()?;
 
     // The kit lacks the general crates that the code does not use.
@@ -161,6 +164,21 @@ fn skipped_file(admitted: &Admitted, error: &Message) -> Option<CompileError> {
     None
 }
 
+/// Returns the policy's rule if `error` is about a file outside `root`, the folder of the crate.
+fn outside_file(error: &Message, root: &Path) -> Option<CompileError> {
+    let path = quoted(error.text.strip_prefix("couldn't read ")?).next()?;
+    if relative_to(root, root.join(path).to_str()?).is_some() {
+        return None;
+    }
+
+    let (file, line, _) = own_location(error, root)?;
+    let rule = rules::INCLUSION.id;
+    let message = format!(
+        "the rule `{rule}` forbids a file outside the crate's folder; move the file, or share it as a crate"
+    );
+    Some(cause(&file, line, &message))
+}
+
 /// Returns the explanation that build scripts are not run, if the submission has a build script and
 /// `error` is about an environment variable that the script could have set.
 fn build_script(admitted: &Admitted, error: &Message) -> Option<CompileError> {
@@ -189,9 +207,9 @@ fn mismatched_dependency(
     error: &Message,
 ) -> Option<CompileError> {
     dependencies.iter().find_map(|dependency| {
-        let message = match find_prebuilt(dependency, kit) {
+        let message = match find_library(dependency, &kit.allowed, &kit.general) {
             None if is_unresolved(error, &dependency.name) => {
-                describe_unavailable(&dependency.package, admitted, kit)
+                describe_unavailable(dependency, admitted)
             }
             Some(library) if concerns(error, &dependency.name, library, admitted.sources()) => {
                 if let Some(cause) = incompatible_version(admitted, dependency, kit) {
@@ -274,12 +292,10 @@ fn cause(file: &str, line: u32, message: &str) -> CompileError {
 /// `library` in source or features, and what to write instead. Returns `None` if there is
 /// no such difference.
 fn mismatch(dependency: &ActiveDependency<'_>, library: &Library) -> Option<String> {
-    let ActiveDependency { package, entry, .. } = dependency;
+    let package = &dependency.package;
     let version = &library.version;
 
-    // The dependency is a table that names another source, such as `git` or `path`.
-    let has_own_source = entry.detail().is_some() && !entry.is_crates_io();
-    if has_own_source && !library.has_own_source {
+    if dependency.has_own_source() && !library.has_own_source {
         return Some(format!(
             "the grader uses `{package}` from crates.io; replace this source with `version = \"={version}\"`"
         ));
@@ -291,17 +307,19 @@ fn mismatch(dependency: &ActiveDependency<'_>, library: &Library) -> Option<Stri
     ))
 }
 
-fn describe_unavailable(package: &str, admitted: &Admitted, kit: &ExerciseKit) -> String {
-    let own = kit.allowed.iter().map(|library| library.name.clone());
-    let general = admitted.exercise().general_crates.iter();
-    let general = general.map(|general| general.package.replace('-', "_"));
-
-    let mut names = vec!["std".to_owned()];
-    names.extend(BTreeSet::from_iter(own.chain(general)));
-    format!(
-        "`{package}` is not available in this exercise; remove it and use only: {}",
-        names.join(", ")
-    )
+fn describe_unavailable(dependency: &ActiveDependency<'_>, admitted: &Admitted) -> String {
+    let package = &dependency.package;
+    if dependency.is_students_crate {
+        format!("`{package}` depends on this crate in turn; remove the cycle")
+    } else if dependency.has_path() {
+        format!("`{package}` could not be read from a folder inside the submission")
+    } else if admitted.exercise().excludes_crate(package) {
+        format!(
+            "the rule `excluded_crates` of this exercise forbids `{package}`; use the crates that the statement lists"
+        )
+    } else {
+        format!("`{package}` is not available in this exercise")
+    }
 }
 
 /// Returns the end of a message about the features that `dependency` asks for and `library` lacks:

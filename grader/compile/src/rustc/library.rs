@@ -285,7 +285,7 @@ impl Builder<'_> {
             reasons.insert(0, causes::unset_edition(admitted, self.course_edition()));
         } else {
             let host = self.toolchain.host();
-            reasons = causes::insert(reasons, &messages, admitted, self.kit, host);
+            reasons = causes::insert(reasons, &messages, admitted, self.kit, host, root);
         }
         let Some(name) = unit.program else {
             return Ok(Err(Compiled::Rejected(reasons)));

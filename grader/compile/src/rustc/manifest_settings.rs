@@ -5,8 +5,8 @@ use std::path::Path;
 use sandbox::Job;
 
 use super::{Builder, Crates, extern_flag};
-use crate::kit::{ExerciseKit, Library};
-use moulinette_model::crates::Series;
+use crate::general_crates::find_library;
+use crate::kit::Library;
 use moulinette_submission::student_manifest::{self, ActiveDependency, StudentManifest};
 
 /// The crates of the toolchain, which a submission's library must not replace.
@@ -128,7 +128,7 @@ impl Builder<'_> {
     pub(super) fn find_libraries(&self, dependencies: Vec<ActiveDependency<'_>>) -> Vec<Library> {
         let mut libraries = Vec::new();
         for dependency in dependencies {
-            if let Some(library) = find_prebuilt(&dependency, self.kit) {
+            if let Some(library) = find_library(&dependency, &self.kit.allowed, &self.kit.general) {
                 // Unless the manifest renames a crate, the name of its library counts.
                 let is_renamed = dependency.name != library.package;
                 let own_name = library.crate_name().filter(|_| !is_renamed);
@@ -169,39 +169,6 @@ pub(super) fn add_program_variables(job: &mut Job, name: &str) {
     job.env
         .push(("CARGO_CRATE_NAME".into(), name.replace('-', "_").into()));
     job.env.push(("CARGO_BIN_NAME".into(), name.into()));
-}
-
-/// Returns the prebuilt crate of `kit` that a `dependency` of the submission asks for. Both
-/// the course and the submission may have renamed the crate, so a crate matches by the name of its
-/// Cargo package or by its import name.
-pub(super) fn find_prebuilt<'l>(
-    dependency: &ActiveDependency<'_>,
-    kit: &'l ExerciseKit,
-) -> Option<&'l Library> {
-    let is_same_package =
-        |library: &Library| [&library.package, &library.name].contains(&&dependency.package);
-    let has_same_name = |library: &Library| library.name == dependency.name;
-
-    let own = kit
-        .allowed
-        .iter()
-        .filter(|it| is_same_package(it) || has_same_name(it));
-    let general = kit
-        .general
-        .iter()
-        .filter(|it| it.package == dependency.package);
-
-    // The version is unknown if it is inherited from a missing workspace. Of equal candidates the
-    // last wins, which is the exercise's own.
-    let requirement = dependency.entry.try_req().ok();
-    general.chain(own).max_by_key(|library| {
-        let version_rank = requirement.map(|it| Series::of(&library.version).rank(it));
-        (
-            is_same_package(library),
-            version_rank,
-            has_same_name(library),
-        )
-    })
 }
 
 /// Returns whether `cargo test` would compile the submission with debug assertions, according to

@@ -1,8 +1,8 @@
-//! Compiles the student's earlier crates, and the course's path crates that depend on them.
+//! Compiles the student's path crates, and the course's path crates that depend on them.
 
 use super::restrictions::write_sources;
 use super::{BuildError, Builder, Compiled, Crates, Emit};
-use crate::kit::{ExerciseKit, Rebuilt};
+use crate::kit::{ExerciseKit, Library, Rebuilt};
 use moulinette_course::suite::Suite;
 use moulinette_model::exercise::Module;
 use moulinette_model::verdict::{Finding, FindingKind};
@@ -68,7 +68,7 @@ impl Builder<'_> {
             cargo: self.suite.cargo.clone(),
             ..Suite::default()
         };
-        let kit = ExerciseKit {
+        let mut kit = ExerciseKit {
             allowed: rebuilt.dependencies.clone(),
             generated: rebuilt.generated.clone().filter(|folder| folder.is_dir()),
             script_cfgs: rebuilt.cfgs.clone(),
@@ -76,6 +76,18 @@ impl Builder<'_> {
             subject: Some(Box::new(rebuilt.clone())),
             ..self.kit.clone()
         };
+
+        let is_compiled = |library: &Library| {
+            let mut before = self
+                .kit
+                .rebuilt
+                .iter()
+                .take_while(|it| it.name != rebuilt.name);
+            !library.is_rebuilt || before.any(|it| it.library.path == library.path)
+        };
+        kit.allowed.retain(is_compiled);
+        kit.general.retain(is_compiled);
+
         let builder = Builder {
             suite: &suite,
             kit: &kit,

@@ -333,14 +333,16 @@ fn read_settings(
             .map_err(|problem| to_diagnostics(course, vec![problem]))?;
     }
 
+    let path_crates = read_path_crates(course, &exercise);
+    exercise.supplied_crates = list_supplied_crates(course, &exercise, &path_crates);
     exercise.general_crates = general_for(course, &exercise).map_err(|problem| vec![problem])?;
     exercise.starter = read_starter(course, id);
-    exercise.earlier = read_earlier(course, &exercise);
+    exercise.earlier = read_earlier(course, &exercise, path_crates);
     Ok(exercise)
 }
 
-/// Returns the other starters that `exercise` depends on by path, directly or not.
-fn read_earlier(course: &Course, exercise: &Exercise) -> Vec<Exercise> {
+/// Returns the crates that `exercise` depends on by path, directly or not, by folder.
+fn read_path_crates(course: &Course, exercise: &Exercise) -> BTreeMap<String, PortableManifest> {
     let mut crates = BTreeMap::new();
     if course.path_crates().next().is_some() {
         for part in ["reference", "templates"] {
@@ -348,9 +350,34 @@ fn read_earlier(course: &Course, exercise: &Exercise) -> Vec<Exercise> {
             crates.extend(manifest.path_crates(course));
         }
     }
+    crates
+}
 
+/// Returns the value of [`Exercise::supplied_crates`].
+fn list_supplied_crates(
+    course: &Course,
+    exercise: &Exercise,
+    path_crates: &BTreeMap<String, PortableManifest>,
+) -> Vec<String> {
+    let mut names = exercise.crates.clone();
+    for part in ["reference", "templates"] {
+        let manifest = course.manifest_in(&format!("{part}/{}", exercise.id));
+        names.extend(manifest.dependencies().iter().map(|it| it.name.to_owned()));
+    }
+    for manifest in path_crates.values() {
+        names.extend(manifest.contents.package_name().map(str::to_owned));
+    }
+    names.iter().map(|name| name.replace('-', "_")).collect()
+}
+
+/// Returns the other starters among the `path_crates` of `exercise`.
+fn read_earlier(
+    course: &Course,
+    exercise: &Exercise,
+    path_crates: BTreeMap<String, PortableManifest>,
+) -> Vec<Exercise> {
     let mut earlier = Vec::new();
-    for (folder, manifest) in crates {
+    for (folder, manifest) in path_crates {
         if let Some(id) = starter_id(&folder).filter(|id| *id != exercise.id) {
             earlier.push(Exercise {
                 starter: read_starter(course, &id),

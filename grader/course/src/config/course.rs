@@ -187,6 +187,7 @@ fn to_rules(
         time_zone: zone.unwrap_or(TimeZone::UTC),
         extensions: file.extensions,
         requires_completions: false,
+        refused_crates: Vec::new(),
         attempts: file.attempts,
         hidden_results: file.hidden_results,
         penalties: file.penalties,

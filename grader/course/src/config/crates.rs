@@ -7,7 +7,7 @@ use crate::Course;
 use crate::diagnostic::Diagnostic;
 use crate::manifest::CargoManifest;
 use crate::manifest::types::Dependency;
-use moulinette_model::crates::{GeneralCrate, Series};
+use moulinette_model::crates::{GeneralCrate, Series, named_release};
 use moulinette_model::exercise::Exercise;
 use moulinette_model::ids::ExerciseId;
 
@@ -50,12 +50,15 @@ fn read(course: &Course, path: &str) -> Result<Vec<GeneralCrate>, Diagnostic> {
             return Err(invalid(message, remedy));
         };
 
+        let is_extra = path != GENERAL_MANIFEST;
+        let release = entry.try_req().ok().and_then(named_release);
         crates.push(GeneralCrate {
             key: key.clone(),
             package: entry.package().unwrap_or(key).to_owned(),
             series,
             features: entry.req_features().iter().cloned().collect(),
-            is_extra: path != GENERAL_MANIFEST,
+            is_extra,
+            later_release: release.filter(|_| is_extra),
             only_for: entry
                 .optional()
                 .then(|| features_that_enable(&manifest, key)),
@@ -94,10 +97,10 @@ pub(crate) fn general_for(
     });
 
     for mut extra in read(course, &extra_manifest)? {
-        // An extra crate may add features to a general crate. Otherwise the course has adopted the
-        // crate since, which is then no longer extra.
+        // An extra crate may add features or a later release to a general crate. Otherwise the
+        // course has adopted the crate since, which is then no longer extra.
         if let Some(general) = offered.iter().find(|it| it.has_series_of(&extra)) {
-            if extra.features.is_subset(&general.features) {
+            if extra.features.is_subset(&general.features) && extra.later_release.is_none() {
                 continue;
             }
             extra.features.extend(general.features.clone());
@@ -105,7 +108,10 @@ pub(crate) fn general_for(
         offered.push(extra);
     }
 
-    offered.retain(|general| !exercise.excludes_crate(&general.package));
+    offered.retain(|it| {
+        let updates_own_crate = it.later_release.is_some() && exercise.supplies_crate(&it.package);
+        updates_own_crate || !exercise.excludes_crate(&it.package)
+    });
     Ok(offered)
 }
 

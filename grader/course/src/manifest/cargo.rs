@@ -62,7 +62,12 @@ impl CargoManifest {
     /// A package may be uploaded without its workspace, so a value that cannot be inherited is no
     /// error. The value stays unresolved.
     pub fn inherit(&mut self, workspace: Option<&Self>) {
-        let root = workspace.map(|root| (&*root.fields, Path::new("..")));
+        self.inherit_from(workspace, Path::new(".."));
+    }
+
+    /// Like [`Self::inherit`], for a workspace in `folder`. Inherited paths start with `folder`.
+    pub fn inherit_from(&mut self, workspace: Option<&Self>, folder: &Path) {
+        let root = workspace.map(|root| (&*root.fields, folder));
         let _ = self
             .fields
             .complete_from_abstract_filesystem(InMemory(&[]), root);
@@ -121,10 +126,22 @@ impl CargoManifest {
         features
     }
 
-    /// Makes `feature` a default feature.
-    pub fn enable(&mut self, feature: &str) {
-        let defaults = self.fields.features.entry("default".to_owned());
-        defaults.or_default().push(feature.to_owned());
+    /// Returns the list of the feature `default`, for editing.
+    pub fn defaults_mut(&mut self) -> &mut Vec<String> {
+        self.fields
+            .features
+            .entry("default".to_owned())
+            .or_default()
+    }
+
+    /// Returns the library's dependencies for all platforms, with their keys, for editing.
+    pub fn dependencies_mut(&mut self) -> impl Iterator<Item = (&String, &mut Dependency)> {
+        let fields = &mut *self.fields;
+        let of_platforms = fields
+            .target
+            .values_mut()
+            .flat_map(|it| &mut it.dependencies);
+        fields.dependencies.iter_mut().chain(of_platforms)
     }
 
     /// Returns the Cargo feature `default` and everything that it enables, directly or indirectly:

@@ -148,24 +148,27 @@ impl<'a> BuildStage<'a> {
         let mut crates = plain.choose_crates(&admitted, &[]);
         loop {
             let context = plain.with_crates(&crates).await?;
+            let context = context.with_added_crates(&admitted);
             let mut built = Self::compile_in(&context, admitted.clone(), mode).await?;
             let errors = list_errors(&built);
-            if errors.is_empty() {
-                return Ok(built);
+
+            let mut notes = crate_requests::note_extra_crates(&context, &crates);
+            if !errors.is_empty() {
+                // The errors may show that a macro uses a further general crate.
+                let needed = plain.choose_crates(&admitted, &errors);
+                if !needed.is_subset(&crates) {
+                    crates.extend(needed);
+                    continue;
+                }
+                notes.extend(crate_requests::find(&context, &admitted, &errors));
             }
 
-            // The errors may show that a macro uses a further general crate.
-            let needed = plain.choose_crates(&admitted, &errors);
-            if needed.is_subset(&crates) {
-                let requests = crate_requests::find(&context, &admitted, &errors);
-                match &mut built {
-                    Ok(build) => build.programs.findings.extend(requests),
-                    Err(RunResults::BuildFailed { findings, .. }) => findings.extend(requests),
-                    Err(_) => {}
-                }
-                return Ok(built);
+            match &mut built {
+                Ok(build) => build.programs.findings.extend(notes),
+                Err(RunResults::BuildFailed { findings, .. }) => findings.extend(notes),
+                Err(_) => {}
             }
-            crates.extend(needed);
+            return Ok(built);
         }
     }
 
@@ -200,11 +203,12 @@ impl<'a> BuildStage<'a> {
         self.context.get_or_try_init(prepare).await
     }
 
-    /// Like [`Self::context`], with the general crates that the code of `admitted` names.
+    /// Like [`Self::context`], with the general crates and the path crates that `admitted` uses.
     async fn context_for(&self, admitted: &Admitted) -> Result<Context, RunError> {
         let plain = self.context().await?;
         let crates = plain.choose_crates(admitted, &[]);
-        Ok(plain.with_crates(&crates).await?)
+        let context = plain.with_crates(&crates).await?;
+        Ok(context.with_added_crates(admitted))
     }
 
     /// Builds the general crates that `sources` name, even if this host cannot run the exercise.

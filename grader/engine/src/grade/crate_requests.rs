@@ -1,79 +1,194 @@
-//! Finds the crates that a submission fails to compile without, and that the instructor may allow.
+//! Finds what a submission that fails to compile has asked for, and has not got.
+//!
+//! Scoring turns these requests into a provisional mark, for every command.
+
+use std::collections::BTreeSet;
 
 use moulinette_compile::context::Context;
-use moulinette_compile::general_crates::{unresolved_crate, used_dependencies};
-use moulinette_model::crates::{CrateRequest, Series};
+use moulinette_compile::general_crates::{find_library, unresolved_crate, used_dependencies};
+use moulinette_compile::kit::{Library, StudentsCrate};
+use moulinette_model::crates::{CrateRequest, GeneralCrate, RequestKind, Series, note_extra_crate};
 use moulinette_model::exercise::Exercise;
 use moulinette_model::run_results::CompileError;
 use moulinette_model::verdict::Finding;
 use moulinette_submission::policy::Admitted;
-use moulinette_submission::student_manifest::{ActiveDependency, FILE};
+use moulinette_submission::student_manifest::{ActiveDependency, FILE, StudentManifest};
 
-/// Returns a finding for each missing crate of `admitted`, whose build in `context` has these
-/// `errors`. A crate is also missing if the build had another version, or lacked a feature.
+/// Returns a note with the version of each extra crate that `context` has. `chosen` are the crates
+/// that were asked of the kit, which may have brought a later release of another crate along.
+pub(super) fn note_extra_crates(
+    context: &Context,
+    chosen: &BTreeSet<GeneralCrate>,
+) -> Vec<Finding> {
+    let offered = context.package.exercise.general_crates.iter();
+
+    let mut notes = Vec::new();
+    for extra in offered.filter(|it| it.is_extra) {
+        let mut libraries = context.kit.general.iter().chain(&context.kit.allowed);
+        let Some(library) = libraries.find(|it| it.is_build_of(extra)) else {
+            continue;
+        };
+
+        let has_later_release = extra
+            .later_release
+            .as_ref()
+            .is_some_and(|it| library.version >= *it);
+        if has_later_release || chosen.contains(extra) {
+            notes.push(note_extra_crate(&extra.package, &library.version));
+        }
+    }
+    notes
+}
+
+/// Returns a finding for each request of `admitted`, whose build in `context` has these `errors`.
 ///
 /// Only the first errors are known. If they show that any crate is missing, all missing crates
-/// that the code names are returned, so that the instructor is asked once.
+/// that the code names are returned, so that the instructor is asked once. Later releases are
+/// always returned.
 pub(super) fn find(
     context: &Context,
     admitted: &Admitted,
     errors: &[CompileError],
 ) -> Vec<Finding> {
-    let exercise = admitted.exercise();
     let host = context.env.toolchain.host();
 
-    let mut findings = Vec::new();
-    let mut is_any_missed = errors.iter().any(|it| unresolved_crate(it).is_some());
-    for (code, own) in context.kit.students_crates(admitted) {
-        let linked = Vec::from_iter(own.iter().chain(&context.kit.general));
+    let mut missing = Vec::new();
+    let mut later_releases = Vec::new();
+    let mut do_errors_show_lack = errors.iter().any(|it| unresolved_crate(it).is_some());
+    for StudentsCrate {
+        prefix,
+        code,
+        supplied,
+    } in context.kit.students_crates(admitted)
+    {
+        let file = format!("{prefix}{FILE}");
+        let has_error_at = |line| errors.iter().any(|it| it.file == file && it.line == line);
+        let in_manifest = |finding| Finding {
+            file: file.clone(),
+            ..finding
+        };
+
+        if let Some(finding) = check_package(context, code.manifest(), has_error_at) {
+            do_errors_show_lack = true;
+            missing.push(in_manifest(finding));
+        }
 
         for dependency in used_dependencies(code, host, errors) {
-            let request = describe(&dependency);
-            let line = code.manifest().line(&dependency.keys);
-            let is_blamed = errors
-                .iter()
-                .any(|it| it.file.ends_with(FILE) && it.line == line);
-
-            let is_missing = if request.version == CrateRequest::OTHER_SOURCE {
-                is_blamed && !own.iter().any(|it| it.serves(&dependency))
-            } else {
-                !linked.iter().any(|it| it.serves(&dependency))
+            let linked = find_library(&dependency, supplied, &context.kit.general);
+            let Some(request) = find_request(&dependency, linked, supplied) else {
+                continue;
             };
-            if is_missing && is_open_question(&request, exercise) {
+
+            // No decision can help work that also needs a forbidden crate.
+            let line = code.manifest().line(&dependency.keys);
+            let exercise = code.exercise();
+            let is_forbidden = is_forbidden(&request, exercise);
+            if is_forbidden && linked.is_none() && has_error_at(line) {
+                return Vec::new();
+            }
+            if is_forbidden
+                || !request.has_plain_names()
+                || request.is_served_by(&exercise.general_crates)
+            {
+                continue;
+            }
+
+            let finding = in_manifest(request.to_finding(line, linked.map(|it| &it.version)));
+            if request.kind() == RequestKind::LaterRelease {
+                later_releases.push(finding);
+            } else {
                 // Another version, or a missing feature, can cause errors that never name the crate.
-                let has_other_build = linked.iter().any(|it| it.package == dependency.package);
-                is_any_missed |= is_blamed || has_other_build;
-                findings.push(request.to_finding(line));
+                do_errors_show_lack |= has_error_at(line) || linked.is_some();
+                missing.push(finding);
             }
         }
     }
 
-    if is_any_missed { findings } else { Vec::new() }
+    if !do_errors_show_lack {
+        missing.clear();
+    }
+    [missing, later_releases].concat()
 }
 
-/// Returns whether `exercise` has neither granted nor forbidden the `request`.
-fn is_open_question(request: &CrateRequest, exercise: &Exercise) -> bool {
-    let package = &request.package;
-    let mut of_completion = exercise.completion.iter().flat_map(|it| &it.crates);
-    let is_forbidden = exercise.excludes_crate(package) || of_completion.any(|it| it == package);
+/// Returns a request if the `[package]` of `manifest` needs a missing workspace or a later compiler.
+/// `has_error_at` tells whether an error points at a line of the manifest.
+fn check_package(
+    context: &Context,
+    manifest: &StudentManifest,
+    has_error_at: impl Fn(u32) -> bool,
+) -> Option<Finding> {
+    let edition_line = manifest.line(&["package", "edition"]);
+    if manifest.lacks_workspace() && has_error_at(edition_line) {
+        return Some(request_workspace().to_finding(edition_line, None));
+    }
 
-    request.has_plain_names() && !is_forbidden && !request.is_served_by(&exercise.general_crates)
+    // The compiler's version starts like `rustc 1.95.0`.
+    let wanted = manifest.rust_version()?;
+    let installed = context.env.toolchain.version().split(' ').nth(1)?;
+    if wanted <= installed.parse().ok()? {
+        return None;
+    }
+
+    let request = CrateRequest::new(&format!("rust-{wanted}"), CrateRequest::OTHER_SOURCE);
+    Some(request.to_finding(manifest.line(&["package", "rust-version"]), None))
 }
 
-fn describe(dependency: &ActiveDependency<'_>) -> CrateRequest {
-    let entry = dependency.entry;
-    let series = entry.try_req().ok().and_then(Series::lowest);
-    let version = if entry.detail().is_some() && !entry.is_crates_io() {
-        Some(CrateRequest::OTHER_SOURCE.to_owned())
-    } else {
-        // Like `*`, the requirement `0` names no series.
-        series.map(|it| it.to_string()).filter(|it| it != "0.0.0")
+fn request_workspace() -> CrateRequest {
+    CrateRequest::new("workspace", CrateRequest::FOLDER)
+}
+
+/// Returns a request unless the `linked` library is what `dependency` asks for. `supplied` are the
+/// exercise's own crates.
+fn find_request(
+    dependency: &ActiveDependency<'_>,
+    linked: Option<&Library>,
+    supplied: &[Library],
+) -> Option<CrateRequest> {
+    // Without the workspace, neither the version nor the source of the dependency is known.
+    let lacks_workspace = dependency.entry.try_req().is_err();
+    if lacks_workspace && !linked.is_some_and(|it| supplied.contains(it)) {
+        return Some(request_workspace());
+    }
+
+    let Some(library) = linked.filter(|it| it.serves(dependency)) else {
+        return Some(to_request(dependency));
     };
+    let release = library.find_later_release(dependency)?;
+    Some(CrateRequest {
+        version: release.to_string(),
+        ..to_request(dependency)
+    })
+}
 
+/// Returns whether `exercise` excludes the requested crate, or its completion fixes the version.
+fn is_forbidden(request: &CrateRequest, exercise: &Exercise) -> bool {
+    if matches!(
+        request.kind(),
+        RequestKind::Folder | RequestKind::LaterRelease
+    ) {
+        return false;
+    }
+
+    let mut of_completion = exercise.completion.iter().flat_map(|it| &it.crates);
+    exercise.excludes_crate(&request.package) || of_completion.any(|it| *it == request.package)
+}
+
+fn to_request(dependency: &ActiveDependency<'_>) -> CrateRequest {
     // The registry tells `-` from `_`, so the name is taken as it is written.
     let key = dependency.keys.last().copied().unwrap_or_default();
+    let package = dependency.entry.package().unwrap_or(key);
+    if dependency.has_path() {
+        return CrateRequest::new(package, CrateRequest::FOLDER);
+    }
+    if dependency.has_own_source() {
+        return CrateRequest::new(package, CrateRequest::OTHER_SOURCE);
+    }
+
+    // Like `*`, the requirement `0` names no series.
+    let series = dependency.entry.try_req().ok().and_then(Series::lowest);
+    let version = series.map(|it| it.to_string()).filter(|it| it != "0.0.0");
     CrateRequest {
-        package: entry.package().unwrap_or(key).to_owned(),
+        package: package.to_owned(),
         version: version.unwrap_or_default(),
         features: dependency
             .features

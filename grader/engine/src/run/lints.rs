@@ -11,6 +11,7 @@ use moulinette_course::catalog::Package;
 use moulinette_host::scheduler::Stage;
 use moulinette_model::lint::{Lint, LintFinding, UNTOUCHED};
 use moulinette_model::locale::msg;
+use moulinette_model::message::Message;
 use moulinette_model::reason::Reason;
 use moulinette_model::run_results::CheckRecord;
 use moulinette_model::scope::Scope;
@@ -40,7 +41,11 @@ pub async fn run(
         // One run of a tool serves several lints, so each lint gets an equal share of the time.
         let wall_ms = started.elapsed().as_secs_f64() * 1e3 / selected.len() as f64;
         let mut records = Vec::new();
-        for linted in results {
+        for mut linted in results {
+            if let Some((name, _)) = admitted.added_crates().next() {
+                note_unread_crate(&mut linted, name);
+            }
+
             let lint = selected.iter().find(|lint| lint.check_id() == linted.id);
             let mut record = to_record(linted, wall_ms);
             if record.verdict == Verdict::Failed && !record.findings.is_empty() {
@@ -54,6 +59,30 @@ pub async fn run(
         Ok(records)
     };
     context.job(Stage::Build, job).await
+}
+
+/// Takes away the points of a lint, because the student has code in the path crate `name`. Lints
+/// read only the exercise's own crate, and moving code elsewhere must not avoid a rule or its cap.
+fn note_unread_crate(linted: &mut Linted, name: &str) {
+    let message = msg!("lint-unread-crate", name = name);
+    linted
+        .findings
+        .insert(0, note_on_file("Cargo.toml", "path-crate", message));
+    linted.verdict = Verdict::NotRun;
+}
+
+fn note_on_file(file: &str, rule: &str, message: Message) -> LintFinding {
+    LintFinding {
+        file: file.to_owned(),
+        line: 1,
+        column: 1,
+        end_line: 1,
+        end_column: 1,
+        rule: rule.to_owned(),
+        message,
+        help: String::new(),
+        suggestion: Vec::new(),
+    }
 }
 
 /// Gives all `lints` the verdict `NotCompiled` if none of `others`, the results of the exercise's
@@ -81,17 +110,7 @@ pub(crate) fn is_checked(lint: &CheckRecord) -> bool {
 /// The caller decides this with `Grader::has_progress`, which compares the checks that the
 /// submission and the starter pass. Their code is not compared.
 pub(crate) fn withhold(lints: &mut [CheckRecord], package: &Package) {
-    let finding = LintFinding {
-        file: package.exercise.entry.clone(),
-        line: 1,
-        column: 1,
-        end_line: 1,
-        end_column: 1,
-        rule: UNTOUCHED.to_owned(),
-        message: msg!("lint-no-progress"),
-        help: String::new(),
-        suggestion: Vec::new(),
-    };
+    let finding = note_on_file(&package.exercise.entry, UNTOUCHED, msg!("lint-no-progress"));
 
     for lint in lints.iter_mut().filter(|lint| is_checked(lint)) {
         // The lint keeps its own findings, which decide whether it caps the points.

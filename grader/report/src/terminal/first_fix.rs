@@ -96,11 +96,6 @@ pub(crate) fn write_first_fix(
     }
 
     if let Some(error) = exercise.errors.first() {
-        // The heading shows only two lines, which may cut off a list of crates.
-        if error.rendered.is_empty() && error.message.len() > 2 * page.width {
-            page.text(2, PLAIN, &error.message);
-        }
-
         // The heading already has the first line.
         let lines = view::compile_error(error);
         for line in lines.iter().skip(1).take(MAX_CODE_LINES) {

@@ -147,6 +147,7 @@ fn exercise(exercise: &str, title: &str) -> Exercise {
         allows: Vec::new(),
         excluded_crates: Vec::new(),
         general_crates: Vec::new(),
+        supplied_crates: Vec::new(),
         allowed_lints: Vec::new(),
         limits: ProcessLimits::default(),
         cargo: Default::default(),

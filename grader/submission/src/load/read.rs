@@ -155,6 +155,19 @@ pub(super) fn report_unreadable_manifest(reason: Message) -> Finding {
     note("unreadable", student_manifest::FILE, message)
 }
 
+/// Returns the folder and the manifest of the closest workspace above `folder`.
+pub(super) fn find_workspace<'f>(
+    folder: &'f Path,
+    limits: &LoadLimits,
+) -> Option<(&'f Path, String)> {
+    let mut parents = folder.ancestors().skip(1).take(WORKSPACE_LEVELS);
+    parents.find_map(|parent| {
+        let bytes = read_inside(parent, student_manifest::FILE, limits.file_bytes).ok()?;
+        let text = String::from_utf8_lossy(&bytes).into_owned();
+        student_manifest::is_workspace(&text).then_some((parent, text))
+    })
+}
+
 /// A file or folder that was found in an exercise's folder.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 struct Listed {
@@ -234,7 +247,7 @@ impl<'a> Reader<'a> {
         match self.read_file(student_manifest::FILE) {
             Ok(bytes) => {
                 let manifest = String::from_utf8_lossy(&bytes).into_owned();
-                self.sources.workspace = self.find_workspace(&manifest);
+                self.load_workspace_and_lockfile(&manifest);
                 self.sources.manifest = Some(manifest);
             }
             Err(FileError::Io(error)) if error.kind() == io::ErrorKind::NotFound => {}
@@ -243,26 +256,26 @@ impl<'a> Reader<'a> {
         Ok(())
     }
 
-    /// Returns the text of the manifest of the closest workspace above the exercise, if that
-    /// workspace affects the build: the exercise's `manifest` inherits values from the workspace,
-    /// or the workspace sets the exercise's profiles.
-    fn find_workspace(&self, manifest: &str) -> Option<String> {
-        for parent in self.folder.ancestors().skip(1).take(WORKSPACE_LEVELS) {
-            let Ok(bytes) = read_inside(parent, student_manifest::FILE, self.limits.file_bytes)
-            else {
-                continue;
-            };
-            let workspace = String::from_utf8_lossy(&bytes).into_owned();
-            if !student_manifest::is_workspace(&workspace) {
-                continue;
+    /// Loads the locked releases of the crate with this `manifest`, and the manifest of its workspace
+    /// if that affects the build.
+    fn load_workspace_and_lockfile(&mut self, manifest: &str) {
+        let mut lockfile_folder = self.folder.as_path();
+        if let Some((root, workspace)) = find_workspace(&self.folder, self.limits) {
+            let member = self.folder.strip_prefix(root).unwrap_or(root);
+            let inherits = student_manifest::inherits(manifest);
+            let is_member = inherits || student_manifest::has_member(&workspace, member);
+            if is_member {
+                lockfile_folder = root;
             }
-
-            let member = self.folder.strip_prefix(parent).ok()?;
-            let affects_build = student_manifest::inherits(manifest)
-                || student_manifest::sets_profile_of(&workspace, member);
-            return affects_build.then_some(workspace);
+            if inherits || (is_member && student_manifest::configures_members(&workspace)) {
+                self.sources.workspace = Some(workspace);
+            }
         }
-        None
+
+        if let Ok(lockfile) = read_inside(lockfile_folder, "Cargo.lock", self.limits.file_bytes) {
+            let locked = student_manifest::read_locked(&lockfile, manifest);
+            self.sources.locked = locked.unwrap_or_default();
+        }
     }
 
     /// Loads each of the `paths` that exists.

@@ -214,7 +214,7 @@ fn read_distinct<'a>(
             folders: &[folder],
         };
         let mut outcome = partial::read(&upload, &as_crate, exercise, limits)?.unwrap_or(as_crate);
-        super::earlier::add(&mut outcome, layout, folder, exercise, limits)?;
+        super::path_crates::add(&mut outcome, layout, folder, exercise, limits)?;
         let texts = TextsOfCopy::read(layout, folder, &outcome);
         let is_duplicate = distinct
             .iter()

@@ -18,7 +18,7 @@ pub struct Folder {
     /// The number of components of `name`.
     pub(crate) depth: usize,
     /// Whether the folder was extracted from an archive, or is inside such a folder.
-    pub(super) archived: bool,
+    pub(crate) archived: bool,
     /// How much Rust code the folder has.
     pub(super) contents: Contents,
     /// The exercise that the folder seems to hold. A folder without a label of its own has the

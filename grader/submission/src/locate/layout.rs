@@ -2,7 +2,7 @@
 //! choices.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use super::folder::Folder;
 use super::identify::{self, Contents, Match};
@@ -33,6 +33,8 @@ pub struct Layout {
     pub(crate) ignored: Vec<String>,
     /// The visited folders that belong to no exercise, including the upload itself.
     pub(crate) unassigned: Vec<Folder>,
+    /// A graded exercise without code, and the unassigned folders that might have been meant for it.
+    pub(super) unassigned_code: Option<(ExerciseId, Vec<Folder>)>,
     /// Messages about choices that were made and parts that could not be read.
     pub(crate) notes: Vec<Message>,
     /// Whether the upload contains no exercise at all, requested or not.
@@ -177,33 +179,71 @@ impl Layout {
         }
     }
 
-    /// Adds a note if one of the `graded` exercises has no code, while the upload has Rust files
-    /// outside all `candidates`, the folders that may hold an exercise.
-    pub(super) fn note_unassigned_code(&mut self, graded: &[ExerciseId], candidates: &[&Folder]) {
+    /// Returns whether the canonical `path` is inside the upload.
+    pub(crate) fn contains(&self, path: &Path) -> bool {
+        let mut folders = self.unassigned.iter().chain(&self.with_code);
+        folders.any(|it| path.starts_with(&it.path))
+    }
+
+    /// Returns the topmost folders that contain no exercise and none of the `path_crates`.
+    pub(crate) fn list_ignored(&self, path_crates: &BTreeSet<PathBuf>) -> Vec<String> {
+        let mut ignored = self.ignored.clone();
+        for used in self
+            .with_code
+            .iter()
+            .filter(|it| path_crates.contains(&it.path))
+        {
+            ignored.retain(|name| !Path::new(&used.name).starts_with(name));
+        }
+        ignored
+    }
+
+    /// If one of the `graded` exercises has no code, records the folders outside all `candidates`,
+    /// the folders that may hold an exercise.
+    pub(super) fn find_unassigned_code(&mut self, graded: &[ExerciseId], candidates: &[&Folder]) {
         let has_code = |id: &ExerciseId| self.with_code.iter().any(|folder| folder.holds(id));
         let Some(missing) = graded.iter().find(|id| !has_code(id)) else {
             return;
         };
 
         let used = BTreeSet::from_iter(candidates.iter().map(|folder| Path::new(&folder.name)));
+        let mut folders = self.unassigned.clone();
+        folders.retain(|it| {
+            !Path::new(&it.name)
+                .ancestors()
+                .any(|outer| used.contains(outer))
+        });
+        self.unassigned_code = Some((missing.clone(), folders));
+    }
+
+    /// Returns a note if an exercise has no code, while the upload has Rust files outside all
+    /// exercises and `path_crates`.
+    pub(crate) fn describe_unassigned_code(
+        &self,
+        path_crates: &BTreeSet<PathBuf>,
+    ) -> Option<Message> {
+        let (missing, folders) = self.unassigned_code.as_ref()?;
+
         let mut files = Vec::new();
-        for folder in &self.unassigned {
-            let name = Path::new(&folder.name);
-            let is_in_candidate = name.ancestors().any(|outer| used.contains(outer));
-            if !is_in_candidate && let Some(file) = identify::find_rust_file(&folder.path, 1) {
-                files.push(format!("`{}`", name.join(file).display()));
+        for folder in folders {
+            let is_used = folder.path.ancestors().any(|it| path_crates.contains(it));
+            if !is_used && let Some(file) = identify::find_rust_file(&folder.path, 1) {
+                files.push(format!(
+                    "`{}`",
+                    Path::new(&folder.name).join(file).display()
+                ));
             }
         }
         if files.is_empty() {
-            return;
+            return None;
         }
 
         truncate(&mut files, MAX_NAMED);
-        self.notes.push(msg!(
+        Some(msg!(
             "note-unassigned-code",
             files = files.join(", "),
             example = missing.as_str()
-        ));
+        ))
     }
 
     /// Adds the note for an upload without any of the `graded` exercises.

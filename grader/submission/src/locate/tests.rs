@@ -132,13 +132,13 @@ fn unassigned_code_is_reported_only_if_an_exercise_is_missing() {
     ];
     let root = folder(&files.map(|name| (name, CODE)));
 
-    let notes = find(root.path(), &[]).notes;
-    assert_eq!(notes.len(), 1);
-    assert_eq!(notes[0].args["files"].text, "`ex01.rs`, `ring/src/lib.rs`");
-    assert_eq!(notes[0].args["example"].text, "ex01");
-    assert!(is_about_ungraded_work(&notes[0]));
+    let describe = |wanted| find(root.path(), wanted).describe_unassigned_code(&BTreeSet::new());
+    let note = describe(&[]).unwrap();
+    assert_eq!(note.args["files"].text, "`ex01.rs`, `ring/src/lib.rs`");
+    assert_eq!(note.args["example"].text, "ex01");
+    assert!(is_about_ungraded_work(&note));
 
-    assert_eq!(find(root.path(), &["ex00"]).notes, []);
+    assert_eq!(describe(&["ex00"]), None);
 }
 
 #[test]
@@ -397,8 +397,8 @@ fn other_packages_of_a_checkout_are_not_copies_of_an_exercise() {
 
     assert_eq!(chosen(&layout), ["a/intro", "a/loops", "a/first"]);
     // No note names a choice among copies. The only note is there because `from` is missing.
-    let notes = Vec::from_iter(layout.notes.iter().map(|note| note.id.as_deref()));
-    assert_eq!(notes, [Some("note-unassigned-code")]);
+    assert_eq!(layout.notes, []);
+    assert!(layout.describe_unassigned_code(&BTreeSet::new()).is_some());
     assert!(layout.copies.values().all(|copies| copies.len() == 1));
 }
 

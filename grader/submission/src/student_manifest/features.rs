@@ -26,6 +26,29 @@ pub struct ActiveDependency<'a> {
     pub features: BTreeSet<&'a str>,
     /// The TOML keys that lead to the dependency in the manifest, for [`StudentManifest::line`].
     pub keys: Vec<&'a str>,
+    /// Whether the dependency is a path crate of the student that was loaded with the exercise.
+    pub is_students_crate: bool,
+}
+
+impl ActiveDependency<'_> {
+    /// Returns whether the manifest names a path, a repository or another registry than crates.io.
+    pub fn has_own_source(&self) -> bool {
+        self.entry.detail().is_some() && !self.entry.is_crates_io()
+    }
+
+    /// Returns whether the manifest names a path.
+    pub fn has_path(&self) -> bool {
+        path_of(self.entry).is_some()
+    }
+
+    /// Returns whether the manifest asks for the dependency's default features.
+    pub fn has_default_features(&self) -> bool {
+        self.entry.detail().is_none_or(|it| it.default_features)
+    }
+}
+
+fn path_of(entry: &Dependency) -> Option<&str> {
+    entry.detail()?.path.as_deref()
 }
 
 impl StudentManifest {
@@ -41,12 +64,42 @@ impl StudentManifest {
             if dependency.package == package.replace('-', "_")
                 && let Some(parsed) = &mut used.parsed
             {
-                for feature in dependency.features.iter().take(MAX_ITEMS) {
-                    parsed.enable(feature);
+                let enabled = parsed.defaults_mut();
+                if dependency.has_default_features() {
+                    enabled.append(&mut used.disabled_defaults);
                 }
+
+                let named = dependency.features.iter().take(MAX_ITEMS);
+                enabled.extend(named.map(|it| (*it).to_owned()));
+                enabled.sort();
+                enabled.dedup();
             }
         }
         self.library_names.insert(package, library);
+    }
+
+    /// Disables the default features, until [`Self::link`] finds a user that asks for them.
+    pub(crate) fn disable_defaults(&mut self) {
+        if let Some(parsed) = &mut self.parsed {
+            self.disabled_defaults = std::mem::take(parsed.defaults_mut());
+        }
+    }
+
+    /// Returns the package and the path of each dependency with a path, even if the dependency is
+    /// optional or for another platform.
+    pub(crate) fn into_paths(self) -> Vec<(String, String)> {
+        let Some(mut parsed) = self.parsed else {
+            return Vec::new();
+        };
+
+        parsed
+            .dependencies_mut()
+            .filter_map(|(key, entry)| {
+                let package = entry.package().unwrap_or(key);
+                Some((package.to_owned(), path_of(entry)?.to_owned()))
+            })
+            .take(MAX_ITEMS)
+            .collect()
     }
 
     /// Returns the features of the crate that are enabled by default.
@@ -71,6 +124,7 @@ impl StudentManifest {
                 entry,
                 features: requested_features(key, entry, &BTreeSet::new()),
                 keys: vec!["dev-dependencies", key],
+                is_students_crate: false,
             })
             .collect()
     }
@@ -112,7 +166,11 @@ impl StudentManifest {
                     .library_names
                     .get(key)
                     .filter(|_| entry.package().is_none());
+                let is_loaded = self
+                    .library_names
+                    .contains_key(entry.package().unwrap_or(key));
                 active.push(ActiveDependency {
+                    is_students_crate: is_loaded && path_of(entry).is_some(),
                     name: library_name.unwrap_or(key).replace('-', "_"),
                     package: entry.package().unwrap_or(key).replace('-', "_"),
                     entry,
@@ -156,7 +214,7 @@ fn requested_features<'a>(
 }
 
 /// Returns whether `name` can be the name of a crate, and is safe to pass to the compiler.
-pub(super) fn is_crate_name(name: &str) -> bool {
+pub(crate) fn is_crate_name(name: &str) -> bool {
     name.len() <= MAX_NAME_BYTES
         && name.starts_with(|c: char| c.is_ascii_alphabetic() || c == '_')
         && name

@@ -18,18 +18,21 @@ pub(crate) fn is_workspace(text: &str) -> bool {
     CargoManifest::parse(text).is_ok_and(|parsed| parsed.workspace.is_some())
 }
 
-/// Returns whether the text of a `workspace` manifest sets profiles that apply to the crate in the
-/// folder `member`, which is relative to the workspace.
-pub(crate) fn sets_profile_of(workspace: &str, member: &Path) -> bool {
+/// Returns whether the text of a `workspace` manifest sets profiles or patches for its members.
+pub(crate) fn configures_members(workspace: &str) -> bool {
+    CargoManifest::parse(workspace)
+        .is_ok_and(|root| root.profile != Profiles::default() || !root.patch.is_empty())
+}
+
+/// Returns whether the text of a `workspace` manifest lists the crate in the folder `member`, which
+/// is relative to the workspace.
+pub(crate) fn has_member(workspace: &str, member: &Path) -> bool {
     let Ok(root) = CargoManifest::parse(workspace) else {
         return false;
     };
     let Some(settings) = &root.workspace else {
         return false;
     };
-    if root.profile == Profiles::default() {
-        return false;
-    }
 
     let is_listed = settings
         .members

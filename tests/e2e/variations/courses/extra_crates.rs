@@ -96,6 +96,14 @@ fn upload(example: &Example, student: &str, dependency: &str, answer: &str) {
 
 /// Grades the class, on a host whose cargo is the program `cargo`.
 fn grade_class(example: &Example, options: &str, cargo: &str) -> Outcome {
+    run(
+        example,
+        &format!("cohort uploads --output=class {options}"),
+        cargo,
+    )
+}
+
+fn run(example: &Example, arguments: &str, cargo: &str) -> Outcome {
     let mut program = command();
     program.current_dir(example.path());
     program
@@ -104,8 +112,9 @@ fn grade_class(example: &Example, options: &str, cargo: &str) -> Outcome {
     for name in ["MOULINETTE_MOODLE_TOKEN", "CARGO_REGISTRY_TOKEN"] {
         program.env(name, "example-token");
     }
-    program.args(["cohort", "uploads", "--output=class", "--course=course"]);
-    program.args(options.split_whitespace());
+    program
+        .args(arguments.split_whitespace())
+        .arg("--course=course");
     finish(program)
 }
 
@@ -132,8 +141,8 @@ fn marks_wait_until_each_crate_is_allowed_or_refused() {
     assert_has(
         &report,
         &[
-            "2 of 5 students have a grade: mean 50.0",
-            "pending: ada",
+            "provisional: ed",
+            "provisional: ada",
             "--allow-crate sums-rs@1",
         ],
     );
@@ -168,10 +177,7 @@ fn marks_wait_until_each_crate_is_allowed_or_refused() {
         "sums::M",
     );
     let report = grade_class(&example, options, "/nonexistent").stdout;
-    assert_has(
-        &report,
-        &["6 of 7 students have a grade: mean 50.0", "sums-rs@1+more"],
-    );
+    assert_has(&report, &["provisional: gus", "sums-rs@1+more"]);
 
     // The lockfile keeps a newer release out.
     publish(&example, "sums-rs", "1.1.0", settings, "");
@@ -225,7 +231,8 @@ fn other_versions_features_and_library_names_are_asked_about() {
     // Cargo would prefer a configuration above the shared cache to the test's own configuration.
     let cache = "--cache-dir=cache";
     let report = grade_class(&example, cache, "cargo").stdout;
-    assert_has(&report, &["1 of 6 students", "own@2", "general@1+more"]);
+    assert_has(&report, &["arithmetic@1", "own@2", "general@1+more"]);
+    assert!(!report.contains("wrong"), "{report}");
 
     let options =
         format!("{cache} --allow-crate own --allow-crate general --allow-crate arithmetic");
@@ -257,7 +264,7 @@ fn crate_of_a_students_test_helper_is_asked_about() {
 
     assert_has(
         &grade_class(&example, "", "cargo").stdout,
-        &["pending: ada, bob"],
+        &["provisional: ada, bob"],
     );
     let allowed = grade_class(&example, "--allow-crate sums", "cargo");
     assert_has(&allowed.expect(0).stdout, &["mean 100.0"]);
@@ -286,7 +293,7 @@ fn build_script_and_macro_reach_no_network_reference_or_token() {
 
     assert_has(
         &grade_class(&example, "", "cargo").stdout,
-        &["pending: ada"],
+        &["provisional: ada"],
     );
     let allowed = grade_class(&example, "--allow-crate probe", "cargo");
     assert_has(&allowed.expect(0).stdout, &["mean 100.0"]);
@@ -339,4 +346,115 @@ fn crate_in_an_earlier_lab_is_built_without_that_labs_solution() {
     );
     let allowed = grade_class(&example, "--allow-crate probe", "cargo");
     assert_has(&allowed.expect(0).stdout, &["mean 100.0"]);
+}
+
+#[test]
+fn grade_gives_a_provisional_mark_until_one_option_decides() {
+    let example = example("");
+    publish(&example, "sums", "1.2.3", "", "pub const N: u8 = 42;");
+    upload(&example, "ada", "sums = '1'", "sums::N");
+    upload(&example, "bob", "invented = '1'", "invented::N");
+    let card = |options: &str, cargo| {
+        run(
+            &example,
+            &format!("grade uploads/{options} --format json"),
+            cargo,
+        )
+        .expect(0)
+        .json()
+    };
+
+    let gated = run(
+        &example,
+        "grade uploads/ada --fail-under 50",
+        "/nonexistent",
+    )
+    .expect(1);
+    assert!(gated.stdout.starts_with("Provisional:"), "{}", gated.stdout);
+    assert_has(
+        &gated.stdout,
+        &["Student:", "--allow-crate sums@1", "0.00 to 100.00"],
+    );
+
+    let failed = run(
+        &example,
+        "grade uploads/bob --allow-crate invented",
+        "cargo",
+    );
+    assert_has(&failed.stderr, &["were not allowed"]);
+    assert!(
+        !example
+            .path()
+            .join("course/templates/extra-crates")
+            .exists()
+    );
+    let refused = card("bob --refuse-crate invented", "/nonexistent");
+    assert_eq!(refused["mark"], 0.0);
+    assert_eq!(refused["provisional"], false);
+
+    for allowed in [
+        card("ada --allow-crate sums", "cargo"),
+        card("ada", "/nonexistent"),
+    ] {
+        assert_eq!(allowed["mark"], 100.0);
+        assert_eq!(allowed["exercises"][0]["extra_crates"][0], "sums@1.2.3");
+    }
+}
+
+/// Returns a lockfile in which the crate `lists` has this `version` of `own`.
+fn lock(version: &str) -> String {
+    format!(
+        "version = 4
+        [[package]]\nname = 'lists'\nversion = '0.1.0'\ndependencies = ['own']
+        [[package]]\nname = 'own'\nversion = '{version}'
+        source = 'registry+https://github.com/rust-lang/crates.io-index'"
+    )
+}
+
+#[test]
+fn later_release_keeps_its_mark_and_can_be_allowed() {
+    let example = example("excluded_crates = ['*']");
+    let old = "pub const OLD: u8 = 42;";
+    publish(&example, "own", "1.0.0", "", old);
+    publish(
+        &example,
+        "own",
+        "1.5.0",
+        "",
+        &format!("{old} pub const NEW: u8 = 42;"),
+    );
+    let manifest = format!("{MANIFEST}[dependencies]\nown = '1'");
+    example.write(
+        "course/reference/lists",
+        &[("Cargo.toml", &manifest), ("Cargo.lock", &lock("1.0.0"))],
+    );
+
+    upload(&example, "compiles", "own = '1.5'", "own::OLD");
+    upload(&example, "manifest", "own = '1.5'", "own::NEW");
+    upload(&example, "typo", "own = '1.5'", "own::ODL");
+    upload(&example, "lockfile", "own = '1'", "own::NEW");
+    example.write("uploads/lockfile/lists", &[("Cargo.lock", &lock("1.5.0"))]);
+
+    let alone = run(
+        &example,
+        "grade uploads/lockfile --cache-dir=cache",
+        "cargo",
+    )
+    .stdout;
+    assert_has(
+        &alone,
+        &["`own` 1.5.0, and the grader has 1.0.0", "Mark 0.00 / 100"],
+    );
+
+    let report = grade_class(&example, "--cache-dir=cache", "cargo")
+        .expect(0)
+        .stdout;
+    assert_has(&report, &["mean 25.0", "release: lockfile, manifest, typo"]);
+    assert!(!report.contains("provisional"), "{report}");
+
+    let report = grade_class(&example, "--cache-dir=cache --allow-crate own", "cargo");
+    assert_has(
+        &report.expect(0).stdout,
+        &["mean 75.0", "Nothing needs attention"],
+    );
 }

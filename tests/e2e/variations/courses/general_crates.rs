@@ -110,9 +110,26 @@ fn only_an_incompatible_version_is_blamed() {
 }
 
 #[test]
+fn the_plain_kit_has_the_features_of_the_general_crates() {
+    let example = example("crates = ['serde']");
+    let general = format!("{GENERAL}\nserde = {{ version = '1', features = ['rc'] }}");
+    example.write(
+        "course/templates/general-crates",
+        &[("Cargo.toml", &general)],
+    );
+    example.run("kit build").expect(0);
+
+    // The plain kit has the feature already, so this needs no further build.
+    let code = "#[derive(serde::Serialize)] pub struct Shared(std::rc::Rc<u8>);";
+    let dependency = "serde = { version = '1', features = ['derive', 'rc'] }";
+    assert_full_marks(submit(&example, dependency, code, "/nonexistent"));
+}
+
+#[test]
 fn an_excluded_crate_is_not_available() {
     let example = example("excluded_crates = ['base64']");
     let outcome = submit(&example, "base64 = '0.22'", USES_BASE64, "cargo");
 
-    assert_contains(&outcome.stdout, "remove it and use only: std, hex");
+    assert_contains(&outcome.stdout, "the rule `excluded_crates`");
+    assert_eq!(outcome.json()["provisional"], false);
 }

@@ -171,7 +171,13 @@ fn a_lab_is_graded_with_the_students_own_earlier_lab() {
     let manifest = "package.name = 'scan'\npackage.edition = '2021'\ndependencies.disk.path = '../../done/disk'";
     example.write("work/scan", &[("Cargo.toml", manifest)]);
     let alone = example.run("grade work/scan --format json").stdout;
-    assert_has(&alone, &["builds on your crate `pages`"]);
+    assert_has(&alone, &["pages@folder", "\"provisional\": true"]);
+
+    // A lab that was never handed in gets its starter, and the mark is final.
+    std::fs::remove_dir_all(root.join("work/pages")).unwrap();
+    let card = example.run("grade work scan --format json").json();
+    assert_has(&card.to_string(), &["builds on your crate `pages`"]);
+    assert_eq!(card["provisional"], false);
 
     example.run("handout handout --exercise scan").expect(0);
     student(&example, "init copy").expect(0);
@@ -184,7 +190,7 @@ fn a_lab_is_graded_with_the_students_own_earlier_lab() {
         "copy",
         &[("scan/src/lib.rs", &scan), ("pages/src/lib.rs", &pages)],
     );
-    let card = student(&example, "grade copy/scan --format json").json();
+    let card = student(&example, "grade copy scan --format json").json();
     assert_eq!(card["exercises"][0]["percentage"], 100.0, "{card}");
 }
 
@@ -314,4 +320,57 @@ fn a_refusal_has_its_true_reason() {
     ];
     assert_has(&adopt(root, "").expect(3).stdout, &lines);
     assert!(!root.join("done/wire/src/made.rs").exists());
+}
+
+#[test]
+fn a_crate_of_tests_is_not_adopted_as_the_exercise() {
+    let place = scratch();
+    let root = place.path();
+    let manifest =
+        "package.name = 'checks'\npackage.edition = '2021'\ndependencies.lab.path = '../solution'";
+    let test = "#[test] fn halves() { assert_eq!([4, 8].map(lab::half), [2, 4]); }";
+    for (folder, body) in [("start", "todo!()"), ("done", "n / 2")] {
+        let tree = root.join(folder);
+        write_crate(
+            &tree,
+            "solution",
+            "lab",
+            &format!("pub fn half(n: u8) -> u8 {{ {body} }}"),
+        );
+        write(
+            &tree,
+            &[
+                ("public/Cargo.toml", manifest),
+                ("public/tests/all.rs", test),
+            ],
+        );
+    }
+
+    assert_has(
+        &adopt(root, "").stdout,
+        &["adopted 0", "this crate as `--tests`"],
+    );
+}
+
+#[test]
+fn adoption_warns_if_the_original_tree_loses_points() {
+    let place = scratch();
+    let root = place.path();
+    let test = "#[test] fn halves() { assert_eq!([4, 8].map(half), [2, 4]); }";
+    for (folder, body) in [("start", "todo!()"), ("done", "n / 2")] {
+        let code = format!("pub fn half(n: u8) -> u8 {{ {body} }} {test}");
+        write_crate(&root.join(folder), "lab", "lab", &code);
+    }
+    let plain = adopt(root, "").expect(0).stdout;
+    assert!(!plain.contains("as an upload"), "{plain}");
+
+    // Adoption follows a link, but grading does not.
+    let library = root.join("done/lab/src/lib.rs");
+    std::fs::rename(&library, root.join("done/half.rs")).unwrap();
+    std::os::unix::fs::symlink("../../half.rs", library).unwrap();
+    std::fs::remove_dir_all(root.join("course")).unwrap();
+    assert_has(
+        &adopt(root, "").expect(0).stdout,
+        &["loses points as an upload"],
+    );
 }

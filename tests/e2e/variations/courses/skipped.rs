@@ -56,7 +56,7 @@ fn adoption_skips_each_failing_test_with_its_reason() {
         "`spec/doc::double::1` is skipped: the solution fails it, also under",
         "`spec/old` is skipped: it does not compile with the solution",
         "`spec/x_exits` is skipped: the instructor has left it out",
-        "`spec/seeded` is skipped: the solution passes it only in some runs",
+        "`spec/seeded` is skipped: it is flaky: the solution passes it only in some runs",
         "cargo cannot build a skipped test with the solution (error",
         "stops their own `cargo test`",
         "most tests are skipped",

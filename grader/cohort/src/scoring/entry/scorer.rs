@@ -161,16 +161,11 @@ impl<'a> Scorer<'a> {
         let upload = self.class.state.upload_of(attempt);
 
         let record = self.class.read_results(upload)?;
-        let questions = self.class.ask_about_crates(record.as_ref());
 
         let mut entry = if let Some(reason) = self.describe_missing_exercise(student, number) {
             Entry::unmarked(student, Status::Pending, reason)
         } else if let Some(reason) = record.as_ref().and_then(Record::failure) {
             Entry::unmarked(student, Status::Failed, reason)
-        } else if let Some(first) = questions.first() {
-            let mut waiting = Entry::unmarked(student, Status::Pending, first.text.clone());
-            waiting.row.attention = questions;
-            waiting
         } else if let Some(Record::Graded(grading)) = record {
             let (applied, attention) =
                 adjustments::select(self.class, &self.decisions, student, Some(number))?;
@@ -220,6 +215,7 @@ impl<'a> Scorer<'a> {
             }
         }
         rules.requires_completions = self.class.state.requires_completions;
+        rules.refused_crates = Vec::from_iter(self.class.state.refused_crates.clone());
         rules
     }
 
@@ -309,19 +305,18 @@ fn have_same_marks(entries: &[Entry<'_>]) -> bool {
 /// Returns the candidate with the highest mark, or the last of several with that mark. The result
 /// is provisional if another candidate's provisional mark could still turn out higher.
 fn take_highest_mark(candidates: Vec<Entry<'_>>) -> Option<Entry<'_>> {
-    let highest_bound = candidates
+    let with_highest_bound = candidates
         .iter()
-        .filter_map(|entry| entry.row.mark_at_most)
-        .max();
+        .max_by_key(|entry| entry.row.mark_at_most)?;
+    let highest_bound = with_highest_bound.row.mark_at_most;
+    let cause = with_highest_bound.row.reason.clone();
     let mut best = candidates.into_iter().max_by_key(|entry| entry.row.mark)?;
 
     let own_bound = best.row.mark_at_most.or(best.row.mark);
     if highest_bound > own_bound {
         best.row.status = Status::Provisional;
         best.row.mark_at_most = highest_bound;
-        best.row.reason =
-            "a check of another attempt was inconclusive, and that attempt may be the best"
-                .to_owned();
+        best.row.reason = format!("another attempt may be the best: {cause}");
     }
     Some(best)
 }

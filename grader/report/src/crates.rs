@@ -1,0 +1,128 @@
+//! Wording about the crates that a submission lacks or was allowed. Callers escape the text.
+
+use std::collections::BTreeMap;
+
+use moulinette_model::crates::{CrateRequest, RequestKind};
+use moulinette_model::locale::{tr, translate_stored};
+use moulinette_score::scorecard::ExerciseScore;
+
+use super::page::{Page, WARNING};
+use super::view;
+
+/// Requests, each with the IDs of the exercises that make it.
+type Requests<'a> = BTreeMap<CrateRequest, Vec<&'a str>>;
+
+/// Returns the lines that a report starts with if its mark waits for a crate or a folder: what is
+/// lacking, and the next step for a student and for an instructor.
+pub(crate) fn describe_lacking<'a>(
+    exercises: impl IntoIterator<Item = &'a ExerciseScore>,
+) -> Vec<String> {
+    let mut by_kind: BTreeMap<RequestKind, Requests<'_>> = BTreeMap::new();
+    for exercise in exercises {
+        for request in exercise.crate_requests() {
+            let of_kind = by_kind.entry(request.kind()).or_default();
+            of_kind
+                .entry(request)
+                .or_default()
+                .push(exercise.id.as_str());
+        }
+    }
+
+    let mut lines = Vec::new();
+    for (kind, requests) in by_kind {
+        let (problem, for_student, for_instructor) = match kind {
+            RequestKind::Crate => (
+                "lacks-crate",
+                "lacks-crate-student",
+                "lacks-crate-instructor",
+            ),
+            RequestKind::Folder => (
+                "lacks-folder",
+                "lacks-folder-student",
+                "lacks-upload-instructor",
+            ),
+            RequestKind::OtherSource => (
+                "lacks-source",
+                "lacks-source-student",
+                "lacks-upload-instructor",
+            ),
+            RequestKind::LaterRelease => continue,
+        };
+
+        let allow = repeat_option(
+            "--allow-crate",
+            requests.keys().map(CrateRequest::name_to_allow),
+        );
+        let refuse = repeat_option("--refuse-crate", requests.keys().map(ToString::to_string));
+        lines.push(tr!(problem, names = list_names(&requests)));
+        lines.push(tr!(for_student));
+        lines.push(tr!(for_instructor, allow = allow, refuse = refuse));
+    }
+    lines
+}
+
+/// Writes the lines of [`describe_lacking`] to a terminal.
+pub(crate) fn write_lacking<'a>(
+    page: &mut Page,
+    exercises: impl IntoIterator<Item = &'a ExerciseScore>,
+) {
+    let lines = describe_lacking(exercises);
+    for line in &lines {
+        page.text(0, WARNING, line);
+    }
+    if !lines.is_empty() {
+        page.blank();
+    }
+}
+
+/// Returns a line on the extra crates of `exercise`, and a line on the later releases that it asks
+/// for, if there are any.
+pub(crate) fn describe_releases(exercise: &ExerciseScore) -> Vec<String> {
+    let mut lines = Vec::new();
+    if !exercise.extra_crates.is_empty() {
+        let names = exercise.extra_crates.join(", ");
+        lines.push(tr!(
+            "extra-crates-notice",
+            exercise = exercise.id,
+            names = names
+        ));
+    }
+
+    let mut later = BTreeMap::new();
+    for finding in &exercise.findings {
+        if let Some(request) = CrateRequest::from_finding(finding)
+            && request.kind() == RequestKind::LaterRelease
+        {
+            later.insert(request.to_string(), translate_stored(&finding.message));
+        }
+    }
+
+    // A crate that is lacking altogether is the likelier cause.
+    if !later.is_empty() && !exercise.provisional {
+        lines.push(tr!(
+            "later-release-notice",
+            exercise = exercise.id,
+            releases = view::join_phrases(later.values().cloned().collect()),
+            allow = repeat_option("--allow-crate", later.keys().cloned())
+        ));
+    }
+    lines
+}
+
+/// Returns a list such as "`uuid@1` (ex01, ex02), `common` (ex03)".
+fn list_names(requests: &Requests<'_>) -> String {
+    let mut names = Vec::new();
+    for (request, exercises) in requests {
+        let name = if request.is_from_registry() {
+            request.to_string()
+        } else {
+            request.package.clone()
+        };
+        names.push(format!("`{name}` ({})", exercises.join(", ")));
+    }
+    names.join(", ")
+}
+
+fn repeat_option(option: &str, values: impl Iterator<Item = String>) -> String {
+    Vec::from_iter(values.map(|value| format!("{option} {value}"))).join(" ")
+}

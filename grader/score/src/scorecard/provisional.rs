@@ -1,0 +1,44 @@
+//! Tells why a mark is provisional, and what is still undecided.
+
+use super::{ExerciseScore, Scorecard};
+use moulinette_model::crates::CrateRequest;
+use moulinette_model::points::Points;
+use moulinette_model::verdict::Verdict;
+
+impl Scorecard {
+    /// Returns whether a check that counts was inconclusive.
+    pub fn has_inconclusive_check(&self) -> bool {
+        let mut checks = self.exercises.iter().flat_map(|exercise| &exercise.checks);
+        checks.any(|check| check.verdict == Verdict::Inconclusive)
+    }
+
+    /// Returns whether the range of a provisional mark contains both passing and failing marks.
+    pub fn is_pass_undecided(&self) -> bool {
+        !self.passed && self.mark_at_most.is_some_and(|mark| mark >= self.pass_mark)
+    }
+}
+
+impl ExerciseScore {
+    /// Returns whether the mark is provisional, and the submission lacks a completion.
+    pub fn awaits_completion(&self) -> bool {
+        self.provisional && self.missing_completion.is_some()
+    }
+
+    /// Returns the parsed `requested_crates`.
+    pub fn crate_requests(&self) -> impl Iterator<Item = CrateRequest> {
+        self.requested_crates
+            .iter()
+            .map(|it| CrateRequest::parse(it))
+    }
+
+    /// Returns the exercise's percentage if every inconclusive check passed.
+    pub fn upper_bound(&self) -> Points {
+        self.percentage_at_most.unwrap_or(self.percentage)
+    }
+
+    /// Returns whether the cap applies only because critical checks were inconclusive.
+    pub fn is_cap_undecided(&self) -> bool {
+        let mut open = self.open().filter(|check| check.triggers_cap());
+        self.cap.is_some() && open.all(|check| check.verdict == Verdict::Inconclusive)
+    }
+}

@@ -1,0 +1,93 @@
+//! Applies a student's Cargo.lock and `[patch]`, which tell cargo what a dependency stands for.
+
+use std::path::Path;
+
+use semver::{Version, VersionReq};
+use serde::Deserialize;
+
+use moulinette_course::manifest::CargoManifest;
+
+/// The most dependencies whose releases are read.
+const MAX_LOCKED: usize = 200;
+
+#[derive(Deserialize)]
+struct Lockfile {
+    package: Vec<Locked>,
+}
+
+#[derive(Deserialize)]
+struct Locked {
+    name: String,
+    version: String,
+    /// `None` for a path crate.
+    source: Option<String>,
+    /// Each is `NAME`, or `NAME VERSION` if several versions are locked.
+    #[serde(default)]
+    dependencies: Vec<String>,
+}
+
+/// Returns the name and the release of each direct dependency that `lockfile` has for the package
+/// with this `manifest`. Returns `None` if a file is invalid, or if the package is not locked.
+pub(crate) fn read_locked(lockfile: &[u8], manifest: &str) -> Option<Vec<(String, String)>> {
+    let manifest = CargoManifest::parse(manifest).ok()?;
+    let own_name = &manifest.package.as_ref()?.name;
+    let Lockfile { package: all } = toml::from_slice(lockfile).ok()?;
+    let own = all
+        .iter()
+        .find(|it| it.source.is_none() && it.name == *own_name)?;
+
+    let mut releases = Vec::new();
+    for dependency in own.dependencies.iter().take(MAX_LOCKED) {
+        let mut words = dependency.split(' ');
+        let name = words.next()?;
+        let version = words.next();
+
+        let is_meant =
+            |it: &&Locked| it.name == name && version.is_none_or(|version| version == it.version);
+        if let Some(locked) = all.iter().find(is_meant)
+            && locked.source.is_some()
+        {
+            releases.push((locked.name.clone(), locked.version.clone()));
+        }
+    }
+    Some(releases)
+}
+
+/// Raises each requirement of `manifest` to its `locked` release. As under cargo, a release that no
+/// longer fits the requirement is ignored.
+pub(super) fn apply_lock(manifest: &mut CargoManifest, locked: &[(String, String)]) {
+    for (key, entry) in manifest.dependencies_mut() {
+        let package = entry.package().unwrap_or(key);
+        let of_package = locked.iter().filter(|(name, _)| name == package);
+        let mut releases = of_package.filter_map(|(_, it)| it.parse::<Version>().ok());
+        let fitting = releases.find(|it| entry.try_req().is_ok_and(|wanted| wanted.matches(it)));
+
+        if let Some(release) = fitting
+            && let Ok(detail) = entry.try_detail_mut()
+        {
+            detail.version = VersionReq::parse(&release.to_string()).ok();
+        }
+    }
+}
+
+/// Gives the dependencies of `manifest` the sources in the `[patch.crates-io]` of `root`, the
+/// manifest in `folder`.
+pub(super) fn apply_patches(manifest: &mut CargoManifest, root: &CargoManifest, folder: &Path) {
+    let Some(patches) = root.patch.get("crates-io") else {
+        return;
+    };
+
+    for (key, entry) in manifest.dependencies_mut() {
+        let patch = patches.get(entry.package().unwrap_or(key));
+        if let Some(patch) = patch.and_then(|it| it.detail())
+            && let Ok(detail) = entry.try_detail_mut()
+            && detail.path.is_none()
+        {
+            detail.git.clone_from(&patch.git);
+            detail.path = patch
+                .path
+                .as_ref()
+                .map(|it| folder.join(it).display().to_string());
+        }
+    }
+}
