@@ -3,17 +3,15 @@
 use std::time::Duration;
 
 /// The time of a script, in milliseconds.
-#[derive(Default)]
+#[derive(Clone, Copy, Default)]
 pub(super) struct Clock {
     pub(super) now: u64,
-    sleeps: bool,
+    pub(super) sleeps: bool,
+    /// Otherwise a new timer replaces the running timer of the same name.
+    pub(super) fires_every_timer: bool,
 }
 
 impl Clock {
-    pub(super) fn new(sleeps: bool) -> Self {
-        Self { now: 0, sleeps }
-    }
-
     /// Returns the time at which a timer expires. Rounding up keeps the timer from being early.
     pub(super) fn deadline(&self, delay: Duration) -> u64 {
         self.now + delay.as_nanos().div_ceil(1_000_000) as u64

@@ -111,8 +111,8 @@ impl Cluster {
                     self.network.send(actor, peer_at(to), message);
                 }
                 GossipAction::ScheduleTimer { name, delay } => {
-                    let deadline = self.clock.deadline(delay);
-                    self.node_mut(actor).timers.start(name, deadline);
+                    let clock = self.clock;
+                    self.node_mut(actor).timers.start(name, delay, clock);
                 }
                 _ => {}
             }

@@ -115,7 +115,7 @@ impl Single {
     fn perform(&mut self, action: GossipAction) -> Option<Action> {
         match action {
             GossipAction::ScheduleTimer { name, delay } => {
-                self.timers.start(name, self.clock.deadline(delay));
+                self.timers.start(name, delay, self.clock);
                 None
             }
             GossipAction::MembershipChange {
@@ -254,17 +254,24 @@ impl Single {
     }
 }
 
-/// Returns the clock for a script with `config`. The clock sleeps only if the submission needs that.
+/// Returns the clock for a script with `config`. Trial runs show what the submission needs.
 pub(super) fn choose_clock(config: Config) -> Clock {
-    static NEEDS_REAL_TIME: OnceLock<bool> = OnceLock::new();
+    static CHOSEN: OnceLock<Clock> = OnceLock::new();
+    if config.interval != SHORT_INTERVAL {
+        return Clock::default();
+    }
 
-    let sleeps = config.interval == SHORT_INTERVAL && *NEEDS_REAL_TIME.get_or_init(needs_real_time);
-    Clock::new(sleeps)
+    let keeps_suspect = |incarnations| run_trial(incarnations).iter().any(|it| it.state == State::Suspect);
+    *CHOSEN.get_or_init(|| Clock {
+        now: 0,
+        sleeps: run_trial(1).len() > 1,
+        fires_every_timer: keeps_suspect(2) && !keeps_suspect(1),
+    })
 }
 
-/// Returns whether ticks and timers alone fail to make a member forget two silent peers, of which
-/// one is reported as a suspect.
-fn needs_real_time() -> bool {
+/// Returns the peers that a member still knows after a long time on the default clock. Two of three
+/// peers are silent, and one is reported as a suspect with this number of `incarnations`.
+fn run_trial(incarnations: u64) -> Vec<Update> {
     let mut single = Single::new(Config {
         retention: 3,
         ..Config::default()
@@ -273,18 +280,19 @@ fn needs_real_time() -> bool {
     single.behave(3, Answers::Never);
 
     single.deliver(1, sync_of_alive(1..=3));
-    let updates = vec![to_update(Update {
+    let suspicion = |incarnation| Update {
         peer: 3,
         state: State::Suspect,
-        incarnation: 0,
-    })];
+        incarnation,
+    };
+    let updates = (0..incarnations).map(suspicion).map(to_update).collect();
     single.deliver(1, GossipMessage::Gossip { updates });
 
     for _ in 0..LONGEST_WAIT {
         single.run_round();
         if known_peers(&single.node, SELF).len() <= 1 {
-            return false;
+            break;
         }
     }
-    true
+    known_peers(&single.node, SELF)
 }

@@ -1,10 +1,11 @@
 //! The timers of a member, on virtual time.
 
-use runner::collections::VecMap;
+use super::clock::Clock;
+use std::time::Duration;
 
-/// Deadlines by name, in milliseconds. A new timer replaces the timer of the same name.
+/// The deadline, in milliseconds, and the name of each running timer.
 #[derive(Default)]
-pub(super) struct Timers(VecMap<String, u64>);
+pub(super) struct Timers(Vec<(u64, String)>);
 
 /// A timer that has expired.
 pub(super) struct Expired {
@@ -13,24 +14,24 @@ pub(super) struct Expired {
 }
 
 impl Timers {
-    pub(super) fn start(&mut self, name: String, deadline: u64) {
-        self.0.insert(name, deadline);
+    pub(super) fn start(&mut self, name: String, delay: Duration, clock: Clock) {
+        self.0.retain(|(_, other)| clock.fires_every_timer || *other != name);
+        self.0.push((clock.deadline(delay), name));
     }
 
     /// Returns the earliest deadline, or `u64::MAX` if no timer is running.
     pub(super) fn next_deadline(&self) -> u64 {
-        self.0.values().copied().min().unwrap_or(u64::MAX)
+        self.0.iter().min().map_or(u64::MAX, |(deadline, _)| *deadline)
     }
 
     /// Removes and returns the earliest timer, if it has expired by `now`.
     pub(super) fn pop_expired(&mut self, now: u64) -> Option<Expired> {
-        let (deadline, name) = self.0.iter().map(|(name, deadline)| (*deadline, name)).min()?;
-        if deadline > now {
+        let earliest = (0..self.0.len()).min_by_key(|&index| &self.0[index])?;
+        if self.next_deadline() > now {
             return None;
         }
 
-        let name = name.clone();
-        self.0.remove(&name);
+        let (deadline, name) = self.0.swap_remove(earliest);
         Some(Expired { deadline, name })
     }
 }
