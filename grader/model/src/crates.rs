@@ -100,7 +100,7 @@ pub fn lower_bound(requirement: &VersionReq) -> Option<Version> {
     Some(Version::new(bound.major, minor, patch))
 }
 
-/// What a [`CrateRequest`] asks for.
+/// The kind of a [`CrateRequest`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum RequestKind {
     /// A crate, a series or a feature from crates.io.
@@ -141,7 +141,7 @@ impl CrateRequest {
         }
     }
 
-    /// Returns what is requested.
+    /// Returns the kind of this request.
     pub fn kind(&self) -> RequestKind {
         match self.version.as_str() {
             Self::FOLDER => RequestKind::Folder,

@@ -187,7 +187,7 @@ pub struct ExerciseScore {
     /// The declarations that the submission must add to those of the course text, if it lacks them.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub missing_completion: Option<MissingCompletion>,
-    /// What the submission asks for and has not got, as `NAME@VERSION+FEATURE`, unless it is refused.
+    /// The crates that the submission lacks, as `NAME@VERSION+FEATURE`, without the refused crates.
     /// The version may be `folder` or `other-source`. Each entry makes the mark provisional, except a
     /// later release such as `either@1.15.0`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
