@@ -13,9 +13,11 @@ use nix::sys::wait::{Id, WaitPidFlag, waitid};
 use nix::unistd::Pid;
 use walkdir::WalkDir;
 
+use super::workspace::backdate_protocol;
 use super::{JudgeBuild, KitError, PROFILE, cargo, first_error, judge_build, package_graph};
 use crate::instrumentation::{COMPILER_FLAGS, LINKER_FLAG};
 use moulinette_course::Course;
+use moulinette_course::catalog::exercise_key;
 use moulinette_host::confined_cargo::ConfinedCargo;
 use moulinette_host::scheduler;
 use moulinette_host::toolchain::Toolchain;
@@ -98,7 +100,11 @@ impl Build<'_> {
     pub(super) fn run(&self, observer: &dyn Observer) -> Result<Output, KitError> {
         if let Some(confined) = self.confined {
             confined.copy_dependencies(|| self.cargo())?;
+        } else if self.has_judge {
+            let version = exercise_key(self.course, self.exercise);
+            backdate_protocol(self.workspace, self.target, self.exercise, &version)?;
         }
+
         let metadata = self.metadata()?;
         observer.on(Event::KitStarted {
             exercise: self.exercise.clone(),

@@ -8,6 +8,7 @@ use std::path::{Path, PathBuf};
 
 use fs_err as fs;
 use toml::Table;
+use walkdir::WalkDir;
 
 use super::dependencies;
 use super::{KitError, ManifestError, PROFILE, file_error, judge_build, runtime};
@@ -22,7 +23,7 @@ use moulinette_model::exercise::Exercise;
 use moulinette_model::ids::ExerciseId;
 
 /// The version of the kit's layout. Changing this value invalidates all existing kits.
-pub(super) const LAYOUT: &str = "10";
+pub(super) const LAYOUT: &str = "11";
 
 /// Writes the Cargo workspace of the crates `runner` and `judge` into `root`. The files are the
 /// same files from which the kit's cache key is computed.
@@ -130,6 +131,31 @@ fn separate_protocol(
 
     overwrite_manifest(&root.join(checks), separate.judge)?;
     overwrite_manifest(&root.join(protocol), separate.protocol)
+}
+
+/// Lets cargo reuse the protocol of exercise `id`, unless another `version` of the exercise has been
+/// built in the directory `target` since. `root` is the workspace that is about to be built.
+///
+/// Cargo compares modification times. So the protocol's sources get the time at which `target` last
+/// changed to this version.
+pub(super) fn backdate_protocol(
+    root: &Path,
+    target: &Path,
+    id: &ExerciseId,
+    version: &str,
+) -> Result<(), KitError> {
+    let stamp = target.join(format!("{id}.version"));
+    write(&stamp, version.as_bytes())?;
+    let changed_at = fs::metadata(&stamp)?.modified()?;
+
+    let sources = WalkDir::new(root.join(judge_build::protocol_folder(id)));
+    for entry in sources.into_iter().flatten() {
+        if entry.file_type().is_file() {
+            let source = fs::File::open(entry.path())?;
+            source.file().set_modified(changed_at)?;
+        }
+    }
+    Ok(())
 }
 
 /// Writes the Cargo package `ID-MEMBER`, whose `root_file` is empty, into the workspace at `root`.
@@ -354,7 +380,29 @@ mod tests {
     use std::fs::{self, File};
     use std::time::SystemTime;
 
-    use super::{overwrite, write};
+    use super::{backdate_protocol, overwrite, write};
+
+    #[test]
+    fn a_protocol_looks_changed_only_after_another_version() {
+        let place = tempfile::tempdir().unwrap();
+        let root = place.path();
+        let source = root.join("protocols/ex00/protocol.rs");
+
+        let looks_changed = |version: &str| {
+            overwrite(&source, b"source").unwrap();
+            backdate_protocol(root, root, &"ex00".parse().unwrap(), version).unwrap();
+
+            // Move this build into the past.
+            let stamp = File::open(root.join("ex00.version")).unwrap();
+            stamp.set_modified(SystemTime::UNIX_EPOCH).unwrap();
+            fs::metadata(&source).unwrap().modified().unwrap() != SystemTime::UNIX_EPOCH
+        };
+
+        assert_eq!(
+            ["first", "first", "second", "first"].map(looks_changed),
+            [true, false, true, true]
+        );
+    }
 
     #[test]
     fn only_overwrite_touches_an_unchanged_file() {
