@@ -45,7 +45,21 @@ impl Grading {
         }
     }
 
+    fn ignores(&self, signal: Signal) -> bool {
+        let status = fs::read_to_string(format!("/proc/{}/status", self.child.id())).unwrap();
+        let field = status.lines().find_map(|it| it.strip_prefix("SigIgn:"));
+        let mask = u64::from_str_radix(field.unwrap().trim(), 16).unwrap();
+        mask & (1 << (signal as i32 - 1)) != 0
+    }
+
     fn signal(&self, signal: Signal) {
+        // In a background job of a shell, SIGINT is lost until the grader has installed its handler.
+        let started = Instant::now();
+        while self.ignores(signal) {
+            assert!(started.elapsed() < TIMEOUT, "the grader ignores {signal}");
+            thread::sleep(Duration::from_millis(1));
+        }
+
         let process = Pid::from_raw(i32::try_from(self.child.id()).expect("process ids are small"));
         kill(process, signal).expect("it is not waited for yet");
     }
